@@ -56,6 +56,11 @@ function tailLog({ sites, seconds }: KnownNetwork): string {
   return ['source,target,start,end,loss', ...rows].join('\n');
 }
 
+/** The known networks state the loss of each message. */
+function traceOf(...file: string[]): object {
+  return { file, roundTrip: false };
+}
+
 async function compare(number: number, folder: string, executor: WorkerPool): Promise<Comparison[]> {
   const network = networkNumbered(number);
   const tool = new Draws(number, 'tool').pick(Object.keys(TOOLS) as Prober['tool'][]);
@@ -75,12 +80,12 @@ async function compare(number: number, folder: string, executor: WorkerPool): Pr
     return (await runStudy(file, { executor, workers: 1 })).scenarios.map(({ estimates }) => estimates['downtime']!);
   };
   const full = await downtimes('full', {
-    trace: 'renamed.csv',
+    trace: traceOf('renamed.csv'),
     skipSteady: false,
     seeds: FULL_SEEDS[network.sites.length],
   });
-  const alone = await downtimes('alone', { trace: 'probes.csv' });
-  const withTail = await downtimes('week', { trace: { file: ['probes.csv', 'tail.csv'] } });
+  const alone = await downtimes('alone', { trace: traceOf('probes.csv') });
+  const withTail = await downtimes('week', { trace: traceOf('probes.csv', 'tail.csv') });
   return PROTOCOLS.flatMap((protocol, index) => {
     const { mean, low, high } = withTail[index]!;
     const tailMs = 1_000 * TAIL.seconds;

@@ -41,6 +41,7 @@ const BENCHMARKS = {
   import: { measures: 'importing failure traces' },
   replay: { measures: 'replaying a failure trace at its true time scale' },
   links: { measures: 'how often a study of a log of links covers the downtime of its full simulation' },
+  'log-shapes': { measures: 'how often a study covers the true downtime of a log with gaps, copies or unequal rates' },
   start: { measures: "the command's start, beside Node's" },
   random: { measures: 'our random generator, beside seedrandom' },
   drafts: { measures: 'our drafts, beside immer' },

@@ -15,7 +15,7 @@ export interface BestFit {
   readonly tested: number;
   /** The number of further periods that were still in progress at the end of the trace. */
   readonly censored?: number;
-  /** For uptimes: true if the nodes appear to have been running before the trace began, and false if they were new. */
+  /** For times to failure: true if the nodes appear to have been running before the trace began, and false if they were new. */
   readonly isStationary?: boolean;
 }
 

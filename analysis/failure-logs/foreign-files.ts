@@ -30,7 +30,7 @@ const FOREIGN_KINDS: readonly ForeignKind[] = [
   {
     pattern: /\bicmp_[sr]eq[= ]\d|^Reply from .*\bTTL=/m,
     says: 'the output of ping in an unknown form',
-    hint: 'record it with `ping -D -O`, and add nothing to its lines',
+    hint: 'record it with `LC_ALL=C ping -D -O` on Linux or `ping --apple-time` on macOS, or put only a date before each line',
   },
   { pattern: /^HOST: .*\bLoss%/m, says: 'a report of mtr', hint: 'record it with `mtr --csv`' },
   bandwidthTrace(/"bits_per_second"|\b[KMG]?bits\/sec\b/, 'a bandwidth trace of iperf'),

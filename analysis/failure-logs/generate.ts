@@ -4,7 +4,7 @@ import { meanOfDistribution, quantile, remainderQuantile, type FittedDistributio
 /**
  * Generates a synthetic failure trace in which nodes fail and recover independently.
  *
- * @param laws the distributions of uptime and downtime, in seconds. With `up.isStationary`, the trace begins at a random
+ * @param laws the distributions of the times to failure and to repair, in seconds. With `up.isStationary`, the trace begins at a random
  *   instant in each node's life, so its failure rate is constant. Otherwise all nodes are new.
  * @param seconds the length of the trace
  * @returns CSV lines in the `changes` format

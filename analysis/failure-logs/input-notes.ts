@@ -5,7 +5,7 @@ import type { ConditionalOption, InputLog } from './table/input-log.js';
 
 const WITHOUT_EFFECT: Readonly<Record<ConditionalOption, string>> = {
   lastsSeconds: '--lasts has no effect: the input itself says when each outage ends',
-  everySeconds: '--every has no effect: the rows have their own times',
+  everySeconds: '--every has no effect: the rows are not samples or probes',
   down: '--down has no effect: no column was read as a state',
   severities: '--severity has no effect: no column was read as a severity',
   unit: '--unit has no effect: the input has no numeric times',
@@ -17,7 +17,7 @@ const WITHOUT_EFFECT: Readonly<Record<ConditionalOption, string>> = {
   lossUnit: '--loss-unit has no effect: no column was read as a loss',
   latencyUnit: '--latency-unit has no effect: no column was read as a latency',
   cutAfter: '--cut-after has no effect: the input has no periodic probes of links',
-  missing: '--missing has no effect: the input has no periodic probes of links',
+  missing: '--missing has no effect: no probe or sample is missing',
 };
 
 export function noteUnusedOptions(options: ReadOptions, log: InputLog): void {

@@ -16,7 +16,7 @@ export interface ReadOptions extends TableOptions, TimeOptions, LinkOptions {
   readonly severities?: Severities;
   /**
    * The sampling interval of an availability matrix without times. Default: 600, the interval at which Bakkaloglu et
-   * al. probed web servers. It also overrides the interval of SkyPilot's counts, and that of a link's probes.
+   * al. probed web servers. It also overrides the interval of SkyPilot's counts, of samples and of probes.
    */
   readonly everySeconds?: number;
   /**

@@ -1,9 +1,9 @@
-import type { RecordedLinks } from './links/recorded-link.js';
+import type { LinkPeriod, RecordedLinks } from './links/recorded-link.js';
 import type { Outages } from './outages.js';
 import type { Reading } from './table/reading.js';
 
 /**
- * A parsed failure trace: the nodes of a real system and their outages. `from` and `to` give its time range in seconds.
+ * A parsed failure trace, in which each node of a real system is up, down or unobserved. `from` and `to` give its time range in seconds.
  */
 export interface FailureRecord {
   /** The name of the detected format. */
@@ -12,6 +12,10 @@ export interface FailureRecord {
   readonly nodes: readonly string[];
   /** Sorted by start time. The outages of one node never overlap or touch. */
   readonly outages: Outages;
+  /** The periods in which a node is not known to be up or down, in order. A node that has none has no entry. */
+  readonly unobserved: ReadonlyMap<string, readonly LinkPeriod[]>;
+  /** The longest time between two samples or probes within which a state has changed. It is 0 if the times are exact. */
+  readonly resolutionSeconds: number;
   /** The links between the nodes, if the trace is a log of the network. */
   readonly links?: RecordedLinks;
   readonly from: number;

@@ -11,6 +11,8 @@ export class SecondPass extends UsageError {
     readonly options:
       | { readonly dayFirst: boolean }
       | { readonly unsorted: true }
+      | { readonly guessedTimeZone: string }
+      | { readonly isNewestFirst: true }
       | { readonly format: 'links' | 'uplink' }
       | { readonly lossUnit: 'percent' },
   ) {

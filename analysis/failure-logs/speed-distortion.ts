@@ -29,7 +29,7 @@ export function speedDistortion(
   const error = Math.abs(failovers - failovers / speed);
   if (error <= ERROR_MAX * trueDowntime && (omitted === 0 || speed <= 1)) return undefined;
   return (
-    `the speed of ${Number(speed.toPrecision(5))} distorts availability: an election of ${formatLongDuration(FAILOVER)} ` +
+    `the speed of ${Number(speed.toPrecision(5))} distorts the uptime: an election of ${formatLongDuration(FAILOVER)} ` +
     `stands for ${formatLongDuration(Math.round(FAILOVER * speed))} of the trace` +
     `${omitted === 0 ? '' : ', and short outages are lost'}; to measure it, use --speed 1 and run --skip-steady, ` +
     'or name the trace in a study'

@@ -1,5 +1,8 @@
-import { mean, median } from '../../harness/statistics.js';
+import { overlapOf } from '../../harness/load/service-sample.js';
+import { mean, median, sumOf } from '../../harness/statistics.js';
+import { totalLength } from '../../harness/timeline/periods.js';
 import { fitCensored, type Observations } from './censored-fit.js';
+import { firstIndex } from './first-index.js';
 import { SAMPLE_MIN, type BestFit } from './fit.js';
 import type { FittedDistribution } from './distributions.js';
 import type { Outages } from './outages.js';
@@ -15,8 +18,10 @@ export interface RecordSummary {
   readonly outages: number;
   /** The length of the trace. */
   readonly seconds: number;
-  /** The fraction of time that nodes were up, averaged over all nodes. */
+  /** The uptime: the fraction of the observed time in which nodes were up, over all nodes. */
   readonly availability: number;
+  /** The fraction of the time in which nodes were unobserved, over all nodes. */
+  readonly unobserved: number;
   /**
    * The time from the end of one outage to the start of the same node's next outage, or to the first outage if no node
    * fails twice. Its distribution is also fitted to the time before each node's first outage and after its last.
@@ -51,7 +56,7 @@ export interface Spread {
 
 const TOGETHER_SECONDS = 300;
 
-/** Computes the availability, uptime and downtime statistics of a failure trace. */
+/** Computes the uptime of a failure trace, and the statistics of its outages. */
 export function summariseRecord(record: FailureRecord): RecordSummary {
   const { nodes, outages, from, to, readings, beforeMerging } = record;
   const seconds = to - from;
@@ -72,6 +77,7 @@ export function summariseRecord(record: FailureRecord): RecordSummary {
     outages: outages.length,
     seconds,
     availability: availabilityOf(record),
+    unobserved: unobservedFraction(record),
     upSeconds: spreadOf(up.complete.length > 0 || up.first.length < SAMPLE_MIN ? up.complete : up.first, up),
     downSeconds: spreadOf(downTimes, downObservations(record, downTimes)),
     ...(beforeMerging && { beforeMerging }),
@@ -82,14 +88,29 @@ export function summariseRecord(record: FailureRecord): RecordSummary {
   };
 }
 
-export function availabilityOf({ nodes, outages, from, to }: FailureRecord): number {
+function unobservedFraction({ nodes, unobserved, from, to }: FailureRecord): number {
+  return unobserved.size === 0 ? 0 : sumOf([...unobserved.values()], totalLength) / ((to - from) * nodes.length);
+}
+
+export function availabilityOf(record: FailureRecord): number {
+  const { nodes, outages, from, to } = record;
+  const observed = (to - from) * nodes.length * (1 - unobservedFraction(record));
   let down = 0;
   for (let index = 0; index < outages.length; index++)
     down += (outages.to(index) - outages.from(index)) * outages.share(index);
-  return to === from ? Number(outages.length === 0) : 1 - down / ((to - from) * nodes.length);
+  return observed === 0 ? Number(outages.length === 0) : Math.max(0, 1 - down / observed);
 }
 
-function upObservations({ outages, nodes, from, to }: FailureRecord): Observations {
+/** A node is at risk of a failure only while it is observed. */
+function upObservations({ outages, unobserved, nodes, from, to }: FailureRecord): Observations {
+  const gaps = nodes.map((name) => unobserved.get(name) ?? []);
+  const observedTime = (node: number, start: number, end: number): number => {
+    const own = gaps[node]!;
+    let time = end - start;
+    for (let index = firstIndex(own, (gap) => gap.to > start); (own[index]?.from ?? end) < end; index++)
+      time -= overlapOf(own[index]!, { from: start, to: end });
+    return Math.max(0, time);
+  };
   const ended = new Float64Array(nodes.length).fill(NaN);
   const first: number[] = [];
   const times = new Float64Array(outages.length);
@@ -97,15 +118,17 @@ function upObservations({ outages, nodes, from, to }: FailureRecord): Observatio
   for (let index = 0; index < outages.length; index++) {
     const node = outages.node(index);
     const before = ended[node]!;
-    if (Number.isNaN(before)) first.push(outages.from(index) - from);
-    else times[count++] = outages.from(index) - before;
+    const time = observedTime(node, Number.isNaN(before) ? from : before, outages.from(index));
+    if (Number.isNaN(before)) first.push(time);
+    else if (time > 0) times[count++] = time;
     ended[node] = outages.to(index);
   }
+  const remaining = ended.map((time, node) => observedTime(node, Number.isNaN(time) ? from : time, to));
   return {
     complete: times.subarray(0, count),
     first: Float64Array.from(first),
-    last: ended.filter((time) => !Number.isNaN(time)).map((time) => to - time),
-    throughout: new Float64Array(nodes.length - first.length).fill(to - from),
+    last: remaining.filter((_, node) => !Number.isNaN(ended[node])),
+    throughout: remaining.filter((_, node) => Number.isNaN(ended[node])),
   };
 }
 

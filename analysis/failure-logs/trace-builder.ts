@@ -1,16 +1,20 @@
 import { countEach } from '../../base/maps.js';
+import type { Period } from '../../harness/load/service-sample.js';
 import { median } from '../../harness/statistics.js';
 import { FIRST_CAPACITY, grown } from './growing.js';
 import { noteSimilarNames, noteUnusedOptions } from './input-notes.js';
 import type { RecordedLinks } from './links/recorded-link.js';
+import { noteUnobserved, ObservedTime, unobservedPeriods } from './observation/observed-time.js';
+import type { NodeState } from './observation/sampled-states.js';
+import { StateLog } from './observation/state-log.js';
 import { OutageColumns, Outages, type OutageDetails } from './outages.js';
 import type { ReadOptions } from './read-options.js';
 import type { FailureRecord, ListedOutages } from './record.js';
-import { StateLog } from './state-log.js';
 import { copyOf, quoted } from './table/cells.js';
-import { InputLog, ROWS } from './table/input-log.js';
+import { InputLog } from './table/input-log.js';
 import { checkHasRows, type TableTarget } from './table/open-table.js';
 import { combineReadings, type Reading } from './table/reading.js';
+import { RepeatedHour } from './time/repeated-hour.js';
 import { Calendar } from './time/time-columns.js';
 
 /** When daylight saving time ends, clocks go back by this many seconds. */
@@ -41,6 +45,9 @@ export interface SharedState {
 export class TraceBuilder implements TableTarget {
   readonly log: InputLog = new InputLog();
   readonly calendar: Calendar;
+  readonly repeatedHour: RepeatedHour;
+  readonly observed: ObservedTime = new ObservedTime();
+  readonly states: StateLog = new StateLog(this);
   /** The time range of the trace so far. */
   from = Infinity;
   to = -Infinity;
@@ -57,7 +64,6 @@ export class TraceBuilder implements TableTarget {
   /** The latest start of an outage of each node. */
   private readonly lastStart: number[] = [];
   private readonly open: OpenOutage[] = [];
-  private readonly states: StateLog;
   private readonly sharedStates = new Map<unknown, SharedState>();
   private listed = 0;
   private listedSeconds = 0;
@@ -65,11 +71,7 @@ export class TraceBuilder implements TableTarget {
 
   constructor(readonly options: ReadOptions) {
     this.calendar = new Calendar(options, this.log);
-    this.states = new StateLog(
-      options.unsorted === true,
-      (node, from, to, line) => this.outage(node, from, to, line),
-      this.log,
-    );
+    this.repeatedHour = new RepeatedHour(this.calendar);
   }
 
   get isDayFirst(): boolean {
@@ -211,26 +213,27 @@ export class TraceBuilder implements TableTarget {
   }
 
   /**
-   * Records that a node is up or down from this time on.
+   * Records the state of a node at this time.
    *
-   * @param isDate true if the time was a date, and so may have been affected by a clock change
+   * @param isLocal true if the time was a date without an offset
    */
-  state(node: number, shownTime: number, isUp: boolean, line: number, isDate = false): void {
-    const time = isDate ? this.afterClockChange(shownTime, this.states.latestInOrder(node), line) : shownTime;
+  state(node: number, shownTime: number, state: NodeState, line: number, isLocal = false): void {
+    const time = isLocal ? this.repeatedHour.timeOf(node, shownTime, line) : shownTime;
     this.seen(time);
-    this.states.add(node, time, isUp, line);
+    this.states.add(node, time, state, line);
   }
 
-  /** Keeps the order of rows in the hour that occurs twice when daylight saving time ends. */
-  private afterClockChange(time: number, before: number, line: number): number {
-    if (time >= before || time < before - CLOCK_CHANGE) return time;
-    const { zone } = this.calendar;
-    if (zone !== null) return zone.again(time) ?? time;
-    // In most countries, clocks go back on a Sunday night in April, October or November.
-    const date = new Date(time * 1_000);
-    if (date.getUTCDay() !== 0 || date.getUTCHours() > 3 || ![3, 9, 10].includes(date.getUTCMonth())) return time;
-    this.log.remark('time up to an hour before the previous one (daylight saving time?); kept in order', line, ROWS);
-    return before;
+  /** Returns the periods without observations of each node, unless the user has said which state they have. */
+  private unexplainedGaps(): ReadonlyMap<number, readonly Period[]> {
+    const { missing = 'unknown' } = this.options;
+    const gaps = this.observed.gapsIn(this);
+    if (gaps.size > 0) this.log.applicable.add('missing');
+    if (missing === 'unknown') return gaps;
+    if (this.links !== undefined || gaps.size === 0) return new Map();
+    this.log.note(`the time in which a node was unobserved is taken to be ${missing === 'up' ? 'up' : 'down'}`);
+    if (missing === 'lost')
+      for (const [node, periods] of gaps) for (const { from, to } of periods) this.outage(node, from, to, 0);
+    return new Map();
   }
 
   finish(readings: readonly Reading[]): FailureRecord {
@@ -240,7 +243,7 @@ export class TraceBuilder implements TableTarget {
     if (names.length === 0 || this.from > this.to)
       log.fail(null, `the file contains no usable data: ${log.remarks()[0] ?? 'it has no times'}`);
     const down = this.states
-      .finish(this.to)
+      .finish()
       .map(({ node, since, line }) => ({ node, from: since, line, details: null, latestEnd: Infinity }));
     for (const { node, from, line, details, latestEnd } of [
       ...down,
@@ -251,15 +254,20 @@ export class TraceBuilder implements TableTarget {
     }
     this.calendar.order.finish();
     if (readings.some(({ columns }) => 'severity' in columns)) log.applicable.add('severities');
+    const gaps = this.unexplainedGaps();
     noteUnusedOptions(this.options, log);
     noteSimilarNames(names, 'nodes', log);
     noteSimilarNames(new Set(this.zones.values()), 'zones', log);
     this.completeFleet();
     const outages = Outages.inOrder(this.outages, names, (line) => log.remark(MERGED, line));
+    const unobserved = unobservedPeriods(gaps, outages, names);
+    if (this.links === undefined) noteUnobserved(unobserved, log);
     return {
       format: [...new Set(readings.map(({ format }) => format))].join(' and '),
       nodes: names,
       outages,
+      unobserved,
+      resolutionSeconds: this.observed.resolutionSeconds,
       ...(this.links && { links: this.links }),
       from: this.from,
       to: this.to,

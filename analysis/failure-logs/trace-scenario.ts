@@ -3,6 +3,9 @@ import type { LinkException } from '../../engine/config.js';
 import { targeted } from '../../engine/faults/target-key.js';
 import { ms, seconds, UsageError, type Micros } from '../../engine/index.js';
 import type { PartitionShape } from '../../engine/network/partition.js';
+import { percent } from '../../harness/experiment/binomial.js';
+import { overlapOf, type Period } from '../../harness/load/service-sample.js';
+import { sumOf } from '../../harness/statistics.js';
 import { nearest } from '../../harness/nearest.js';
 import { nodeCount } from '../../harness/fields/schema-parts.js';
 import type { NormalizedInput } from '../../harness/schema/schema.js';
@@ -135,6 +138,7 @@ export function relive(record: FailureRecord, options: Relive = {}): Relived {
     countRemark(harmless, 'omitted: no part of the service was down'),
     countRemark(others, 'omitted: on other nodes'),
     countRemark(cut, 'truncated at the start or end of the window'),
+    unobservedRemark(record, chosen, { from: begin, to: end }),
     means === 'zone' && isOneZone(record, chosen)
       ? 'all nodes are in one zone, so isolating it does not separate any of them'
       : '',
@@ -181,6 +185,14 @@ export function addedNodes(
   });
 }
 
+function unobservedRemark({ unobserved }: FailureRecord, chosen: readonly string[], window: Period): string {
+  const seconds = sumOf(chosen, (node) => sumOf(unobserved.get(node) ?? [], (gap) => overlapOf(gap, window)));
+  const fraction = seconds / (chosen.length * (window.to - window.from));
+  return seconds === 0
+    ? ''
+    : `the nodes are unobserved for ${percent(fraction, 1)} of the time, in which the replay has no faults`;
+}
+
 function shortageRemark({ nodes, links }: FailureRecord, { nodes: named, count, fill }: Relive): string {
   const wanted = count ?? (nodes.length === 1 ? DEFAULT_COUNT : 0);
   if (named !== undefined || fill !== undefined || wanted <= nodes.length) return '';
@@ -191,7 +203,12 @@ function shortageRemark({ nodes, links }: FailureRecord, { nodes: named, count, 
 }
 
 /** Returns the phases of an outage in seconds from the start of the window. A shifted phase wraps around at its end. */
-export function phasesWithin(outage: Outage, begin: number, end: number, shift: number): OutagePhase[] {
+export function phasesWithin(
+  outage: Omit<Outage, 'node' | 'line'>,
+  begin: number,
+  end: number,
+  shift: number,
+): OutagePhase[] {
   const length = end - begin;
   return (outage.phases ?? [{ from: outage.from, to: outage.to, share: outage.share ?? 1 }]).flatMap((phase) => {
     const [from, to] = [Math.max(phase.from, begin) - begin + shift, Math.min(phase.to, end) - begin + shift];

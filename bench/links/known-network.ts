@@ -20,7 +20,7 @@ export interface KnownNetwork {
   readonly sites: readonly string[];
   readonly seconds: number;
   readonly usualLoss: number;
-  /** In order, and apart from each other. */
+  /** Only reboots may overlap. */
   readonly events: readonly NetworkEvent[];
 }
 
@@ -64,6 +64,18 @@ export function knownNetwork(
     return { ...period, site, ...((kind === 'cut' || kind === 'one-way') && { peer }), loss: 1 };
   });
   return { sites, seconds: slotSeconds * Math.max(1, kinds.length), usualLoss, events };
+}
+
+/** Adds a slot in which the hosts lose their power in turn, and get it back in the same order. */
+export function withPowerCut(network: KnownNetwork, slotSeconds: number, seed: number): KnownNetwork {
+  const { fraction } = new Draws(seed, 'power');
+  const length = slotSeconds * (0.4 + 0.1 * fraction());
+  const lag = (slotSeconds * (0.2 + 0.1 * fraction())) / network.sites.length;
+  const reboots = network.sites.map((site, index): NetworkEvent => {
+    const from = network.seconds + 0.15 * slotSeconds + index * lag;
+    return { kind: 'reboot', site, from, to: from + length, loss: 1 };
+  });
+  return { ...network, seconds: network.seconds + slotSeconds, events: [...network.events, ...reboots] };
 }
 
 export function affects({ kind, site, peer }: NetworkEvent, source: string, target: string): boolean {

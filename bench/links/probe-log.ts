@@ -53,8 +53,9 @@ export function probeRows(
   for (let round = 0; (round + 1) * intervalSeconds <= seconds; round++) {
     for (const { source, target, phase } of links) {
       const time = intervalSeconds * (round + (isStaggered ? phase + JITTER * fraction() : 0));
-      const event = events.find((one) => one.from <= time && time < one.to && affects(one, source, target));
-      if (event?.kind === 'reboot' && event.site === source) continue;
+      const current = events.filter((one) => one.from <= time && time < one.to && affects(one, source, target));
+      if (current.some(({ kind, site }) => kind === 'reboot' && site === source)) continue;
+      const [event] = current;
       let received = 0;
       for (let packet = 0; packet < packets; packet++) if (fraction() >= (event?.loss ?? usualLoss)) received++;
       const latencyMs = received === 0 ? '' : (LATENCY_MS * (1 + JITTER * fraction())).toFixed(2);

@@ -4,9 +4,9 @@ import { WorkerPool } from '../../host/workers/pool/pool.js';
 import { terminalOf } from '../../host/cli/terminal.js';
 import { readTree } from './repository.js';
 
-/** Flags of Node.js, npm, TypeScript, Cargo, pg_isready and Redis that the sources mention. */
+/** Flags of Node.js, npm, TypeScript, Cargo, pg_isready, Redis and ping that the sources mention. */
 const FOREIGN =
-  /^--(?:max-old-space-size|no-addons|disable-wasm-trap-handler|(?:experimental-)?permission|allow-(?:fs-read|worker)|inspect(?:-port)?|input-type|loader|require|save-dev|quiet|sentinel|prefix|target)$/;
+  /^--(?:max-old-space-size|no-addons|disable-wasm-trap-handler|(?:experimental-)?permission|allow-(?:fs-read|worker)|inspect(?:-port)?|input-type|loader|require|save-dev|quiet|sentinel|prefix|target|apple-time)$/;
 const SOURCE = /^(?!tests\/|bench\/|bin\/|tools\/)[^.]+\/.+\.tsx?$/;
 /** Files that hold the command line of another program, such as `redis-server` or `cargo`. */
 const OTHER_PROGRAM =

@@ -20,6 +20,7 @@ import {
   WEAK_STARTS,
   type Vocabulary,
 } from './headings.js';
+import { identifiesRows, inTimeOrder, neverRepeats, repeatsInRounds } from './node-values.js';
 import { isShare } from './shares.js';
 import { isStateColumn, isUpOrDown } from './states.js';
 
@@ -75,8 +76,9 @@ function rolesFrom(words: Vocabulary, preview: Preview, named: Roles<ColumnRole>
   const duration = role('duration', () => (hasExactEnd || plainState.length > 0 ? [] : columns.duration()));
   const isInterval = end.length + duration.length > 0;
   const state = plainState.length > 0 ? plainState : role('state', () => columns.state(isInterval));
+  if (!isInterval && state.length > 0)
+    return { ...NO_ROLES, node: role('node', () => columns.nodeOfSamples(from, state[0]!)), time: from, state };
   const node = role('node', () => columns.node());
-  if (!isInterval && state.length > 0) return { ...NO_ROLES, node, time: from, state };
   const [severity, cause] = [role('severity', () => columns.severity()), role('cause', () => columns.take(CAUSES))];
   // A duration is more exact than an end that has no time of day.
   return {
@@ -206,10 +208,28 @@ class FreeColumns {
     const isCount = (column: number): boolean =>
       /\b(node|host|machine|server)s\b/.test(headingOf(this.headings[column]!)) &&
       this.holds(column, (cell) => numberIn(cell) !== null);
+    const isRowId = (column: number): boolean =>
+      ['url', 'key', 'resource', 'address'].includes(stemOf(this.headings[column]!.split('.').at(-1)!, NODES) ?? '') &&
+      identifiesRows(this.values(column));
     const usable = nodeColumns(this.headings).filter(
-      (column) => !this.taken.has(column) && !isTitle(column) && !isCount(column),
+      (column) => !this.taken.has(column) && !isTitle(column) && !isCount(column) && !isRowId(column),
     );
     const column = usable.find((one) => !isPlainName(one) && new Set(this.values(one)).size > 1) ?? usable[0];
     return column === undefined ? [] : [column];
+  }
+
+  /** Like `node`. If no heading names a column that repeats, takes one whose values recur in every round of samples. */
+  nodeOfSamples(time: readonly number[], state: number): readonly number[] {
+    const named = this.node();
+    if (named.some((column) => !neverRepeats(this.values(column)))) return named;
+    const rows = inTimeOrder(this.sample, time);
+    const recurring = [...this.headings.keys()].filter(
+      (column) => !this.taken.has(column) && repeatsInRounds(rows, column, state),
+    );
+    // Whole numbers may also count the attempts of one probe.
+    const column =
+      recurring.find((one) => this.holds(one, (cell) => numberIn(cell) === null)) ??
+      recurring.find((one) => /\b(id|number|no)$/.test(headingOf(this.headings[one]!)));
+    return column === undefined ? named : [column];
   }
 }

@@ -74,6 +74,12 @@ export const LATENCIES: readonly RegExp[] = [
   /^(?=.*\b(latency|rtt|round trip|ping|delay|ms)\b).*\b(avg|average|mean|median|p50)\b|^(avg|average|mean|median|p50)$/,
 ];
 
+/** True if a heading or the name of a metric says that its times are those of round trips. */
+export function namesRoundTrip(heading: string): boolean {
+  const words = headingOf(heading);
+  return /\b(s?rtts?|round ?trip|pings?|icmp)\b/.test(words) && !/\b(one ?way|half)\b/.test(words);
+}
+
 /** Returns the columns whose heading is in the vocabulary, best first. */
 export function matchingColumns(headings: Cells, words: Vocabulary): number[] {
   const ranked = headings.flatMap((heading, column) => {

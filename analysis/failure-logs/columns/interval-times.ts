@@ -41,6 +41,10 @@ export class IntervalTimes {
     return this.times.hasDates;
   }
 
+  get areLocal(): boolean {
+    return this.times.areLocal;
+  }
+
   private unitOfDurations(): Unit | undefined {
     const { table, times } = this;
     const [column] = this.roles.duration;

@@ -50,11 +50,13 @@ export class NodeNames {
     const other = nodeColumns(table.headings).find((column) => varies(column) && repeats(column));
     if (other !== undefined && columns.length === 1)
       this.log.note(
-        `${columnText(table, other)} could also name the nodes; to use it, pass --columns node=${argumentFor(table.headings[other]!)}`,
+        `${columnText(table, other)} could also name the nodes; to use it, pass --columns node=${argumentFor(table, other)}`,
       );
   }
 }
 
-function argumentFor(heading: string): string {
-  return /^[\w.]+$/.test(heading) ? heading : 'COLUMN';
+/** Names a column for a flag: by its heading if a shell would leave that alone, and otherwise by its number. */
+export function argumentFor({ headings }: Table, column: number): string {
+  const heading = headings[column] ?? '';
+  return /^[A-Za-z_][\w.]*$/.test(heading) ? heading : String(column + 1);
 }

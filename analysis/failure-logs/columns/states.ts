@@ -1,17 +1,19 @@
+import { DOWN, UNOBSERVED, UP, type NodeState } from '../observation/sampled-states.js';
 import { isMissing, numberIn, quoted } from '../table/cells.js';
 import { ROWS, type InputLog } from '../table/input-log.js';
 import type { Row } from '../table/row.js';
 import { columnText, headingOf, isMostly, valuesIn, type Table } from '../table/table.js';
 
-const UP = /^(up|online|available|healthy|running|operational|ready|alive|reachable|uptime)$/;
-const DOWN = /^(down|offline|unavailable|unhealthy|not ready|dead|unreachable|stopped|downtime)$/;
+const UP_WORDS = /^(up|online|available|healthy|running|operational|ready|alive|reachable|connected|uptime)$/;
+const DOWN_WORDS = /^(down|offline|unavailable|unhealthy|not ready|dead|unreachable|disconnected|stopped|downtime)$/;
 /** Words that state a change or the result of a probe. They are not used to classify intervals. */
 const ALSO_UP =
   /^(ok|on|success(ful)?|pass(ed|ing)?|recover(y|ed)?|restored?|repair(ed)?|resolved|restart(ed)?|join(ed)?|(node|host|link) up)$/;
 const ALSO_DOWN =
   /^(off|fail(ed|ure|ing)?|error|fault|outage|crash(ed)?|critical|timeout|firing|problem|leave|left|major outage|(node|host|link) down)$/;
 /** Events that interrupt monitoring, as in Uptime Robot's logs. */
-const NOT_MONITORED = /^(paused|started|resumed)$/;
+const PAUSED = 'paused';
+const RESUMED = /^(started|resumed)$/;
 const TRUE = /^(1([.,]0+)?|true|yes|t|y)$/i;
 const FALSE = /^(0([.,]0+)?|false|no|f|n)$/i;
 const HTTP_STATUS = /^(0|000|[1-5]\d\d)$/;
@@ -27,7 +29,11 @@ function isFlag(cell: string): boolean {
 /** Returns true for a word that means up, false for one that means down, and undefined for any other. */
 export function stateOfWord(cell: string): boolean | undefined {
   const word = headingOf(cell);
-  return UP.test(word) || ALSO_UP.test(word) ? true : DOWN.test(word) || ALSO_DOWN.test(word) ? false : undefined;
+  return UP_WORDS.test(word) || ALSO_UP.test(word)
+    ? true
+    : DOWN_WORDS.test(word) || ALSO_DOWN.test(word)
+      ? false
+      : undefined;
 }
 
 /** True if a cell can only be a state: a word such as `up`, or `true` or `false`. */
@@ -50,7 +56,7 @@ export function isUpOrDown(heading: string, values: readonly string[]): boolean 
     return isMostly(values, (cell) => isFlag(cell) || isStateWord(cell));
   if (name === 'state' && isMostly(values, isFlag)) return true;
   // If every incident has the status "available", or it is the status of a nested object, it describes the present.
-  const isUp = values.map((cell) => UP.test(headingOf(cell)));
+  const isUp = values.map((cell) => UP_WORDS.test(headingOf(cell)));
   return !heading.includes('.') && isUp.includes(true) && (name === 'state' || isUp.includes(false));
 }
 
@@ -78,6 +84,11 @@ export class StateColumn {
     this.trueIsUp = !MEANS_DOWN.test(heading);
     this.hasHttpCodes = isMostly(values, (cell) => /^[1-5]\d\d$/.test(cell));
     const where = columnText(table, column);
+    const others = new Set(values.filter((cell) => down !== undefined && numberIn(cell) === null && this.parse(cell)));
+    if (others.size > 1)
+      log.note(
+        `with --down, every other value of ${where} means up, such as ${[...others].slice(0, 3).map(quoted).join(', ')}; exclude unrelated rows with --where`,
+      );
     if (down !== undefined || MEANS_UP.test(heading) || MEANS_DOWN.test(heading)) return;
     if (this.hasHttpCodes) log.note(`${where} was read as HTTP status codes, with 100 to 399 as up (see --down)`);
     if (!isMostly(values, isFlag)) return;
@@ -97,7 +108,7 @@ export class StateColumn {
   }
 
   /**
-   * Returns true for up, false for down, and null if the state is missing.
+   * Returns true for up, false for down, and null if the state is missing or the monitor is paused.
    *
    * @throws BadRow if the value is unknown
    */
@@ -112,15 +123,23 @@ export class StateColumn {
       return isUp;
     }
     if (isMissing(cell) && row.length > this.column) {
-      this.log.remark('no state; the previous state continues', line, ROWS);
+      this.log.remark('no state; omitted', line, ROWS);
       return null;
     }
-    if (NOT_MONITORED.test(headingOf(cell))) {
-      this.log.remark('monitoring was paused or started; treated as up', line, ROWS);
+    if (headingOf(cell) === PAUSED) return null;
+    if (RESUMED.test(headingOf(cell))) {
+      this.log.remark('monitoring was started or resumed; treated as up', line, ROWS);
       return true;
     }
     const hint = 'list the values that mean down, as in --down degraded,down, or pass --skip-bad-rows';
     return this.log.badRow(line, `up or down in ${columnText(this.table, this.column)}`, quoted(cell), hint);
+  }
+
+  /** Like `at`, for a log of machines. Returns null if the row says nothing. */
+  stateAt(row: Row, line: number): NodeState | null {
+    const isUp = this.at(row, line);
+    if (isUp !== null) return isUp ? UP : DOWN;
+    return headingOf(row.cell(this.column)) === PAUSED ? UNOBSERVED : null;
   }
 
   private parse(cell: string): boolean | undefined {

@@ -14,6 +14,10 @@ export interface FleetMachine {
   readonly zone: string | undefined;
   /** In order, with the fraction of the service that was down. */
   readonly outages: readonly (Period & { readonly share: number })[];
+  /** The periods in which it is not known to be up or down, in order. Absent if there are none. */
+  readonly unobserved?: readonly Period[];
+  /** The time from its first observation to its last, if the log began earlier or ended later. */
+  readonly lifetime?: Period;
 }
 
 /** The machines on which a study may place replicas. */
@@ -21,6 +25,10 @@ export interface Fleet {
   readonly machines: readonly FleetMachine[];
   /** The links between the machines, if the trace is a log of the network. Their periods are in microseconds too. */
   readonly links?: readonly RecordedLink[];
+  /** Present if the links were probed. Two of these sites are unobserved throughout if the log has no link between them. */
+  readonly probedSites?: ReadonlySet<string>;
+  /** The longest time between two samples within which a state has changed. Absent if the times are exact. */
+  readonly resolution?: Micros;
   readonly until: Micros;
 }
 
@@ -36,10 +44,41 @@ export function fleetOf(record: FailureRecord, options: Relive): Fleet {
       .map(({ from, to, share }) => ({ from: seconds(from), to: seconds(to), share }))
       .filter(({ from, to, share }) => share > 0 && to - from >= SHORTEST_US)
       .sort((a, b) => a.from - b.from);
-    return { name: label, zone: record.zones.get(node), outages };
+    const gaps = record.unobserved.get(node) ?? [];
+    const unobserved = gaps
+      .flatMap((gap) => phasesWithin(gap, begin, end, shift))
+      .map(({ from, to }) => ({ from: seconds(from), to: seconds(to) }))
+      .sort((a, b) => a.from - b.from);
+    const lifetime = shift === 0 ? lifetimeOf(gaps, record, { from: begin, to: end }) : undefined;
+    const zone = record.zones.get(node);
+    return { name: label, zone, outages, ...(unobserved.length > 0 && { unobserved }), ...(lifetime && { lifetime }) };
   });
   const links = record.links && linksInRun(record.links.all, { from: begin, to: end }, 1);
-  return { machines, ...(links && { links }), until: seconds(end - begin) };
+  return {
+    machines,
+    ...(links && { links }),
+    ...(record.links?.omitsHealthy === false && { probedSites: new Set(record.nodes) }),
+    ...(record.resolutionSeconds > 0 && { resolution: seconds(record.resolutionSeconds) }),
+    until: seconds(end - begin),
+  };
+}
+
+/** Returns undefined if the machine's observations span the whole window. */
+function lifetimeOf(gaps: readonly Period[], log: Period, window: Period): Period | undefined {
+  const from = gaps.find((gap) => gap.from === log.from)?.to ?? log.from;
+  const to = gaps.findLast((gap) => gap.to === log.to)?.from ?? log.to;
+  if (from <= window.from && to >= window.to) return undefined;
+  return { from: seconds(from - window.from), to: seconds(to - window.from) };
+}
+
+/** True if the machine belongs to the fleet at this time. */
+export function isPresent({ lifetime }: FleetMachine, time: Micros): boolean {
+  return lifetime === undefined || (lifetime.from <= time && time < lifetime.to);
+}
+
+/** Returns the first later time at which the machine joins or leaves the fleet, or Infinity. */
+export function nextTurnover({ lifetime }: FleetMachine, time: Micros): Micros {
+  return [lifetime?.from, lifetime?.to].find((edge) => edge !== undefined && edge > time) ?? Infinity;
 }
 
 /** Returns the first outage that has not ended by this time. */

@@ -1,5 +1,5 @@
 import type { Micros } from '../../../engine/index.js';
-import { downSince, nextChange, type Fleet, type FleetMachine } from './fleet.js';
+import { downSince, isPresent, nextChange, nextTurnover, type Fleet, type FleetMachine } from './fleet.js';
 import type { MachinePicker } from './machine-picker.js';
 
 /** A machine during the time in which it belongs to a group. */
@@ -63,7 +63,9 @@ export class FleetMembership {
       const others = this.seats
         .filter((other) => other !== seat)
         .map(({ member, copy }) => copy?.spare ?? member.machine);
-      const spare = this.picker.pick(others, (machine) => this.isUp(machine) && !this.isTaken(machine));
+      const isFree = (machine: FleetMachine): boolean =>
+        isPresent(machine, now) && this.isUp(machine) && !this.isTaken(machine);
+      const spare = this.picker.pick(others, isFree);
       if (spare !== undefined) seat.copy = { spare, doneAt: now + policy.copy };
     }
     if (seat.copy === null || seat.copy.doneAt > now) return;
@@ -80,7 +82,7 @@ export class FleetMembership {
     const lacksSpare = hasMajority && deadline <= now;
     const watched = lacksSpare ? this.fleet.machines : [member.machine, ...(copy === null ? [] : [copy.spare])];
     return watched.reduce(
-      (first, machine) => Math.min(first, nextChange(machine, now)),
+      (first, machine) => Math.min(first, nextChange(machine, now), nextTurnover(machine, now)),
       deadline > now ? deadline : Infinity,
     );
   }

@@ -1,4 +1,5 @@
 import { NodeNames } from '../columns/node-names.js';
+import { DOWN, UP } from '../observation/sampled-states.js';
 import { numberIn, quoted } from '../table/cells.js';
 import { ROWS } from '../table/input-log.js';
 import { columnText, userNamedColumns, type Roles, type RowParser, type Table } from '../table/table.js';
@@ -48,7 +49,7 @@ function serverEvents(table: Table, into: TraceBuilder): RowParser {
           'error',
           'errors',
         ]);
-      into.state(node, time, event === 'add', line);
+      into.state(node, time, event === 'add' ? UP : DOWN, line);
     },
     end: () => times.describe(),
   };
@@ -65,7 +66,7 @@ function machineStatuses(table: Table, into: TraceBuilder): RowParser {
       if (status === '') into.log.badRow(line, `a status in ${columnText(table, 6)}`, '""');
       const node = into.node(nodes.at(row, line));
       if (status !== 'USING') into.log.remark('a status other than USING; treated as down', line, ROWS);
-      into.state(node, time, status === 'USING', line);
+      into.state(node, time, status === 'USING' ? UP : DOWN, line);
     },
     end: () => times.describe(),
   };

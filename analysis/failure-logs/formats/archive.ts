@@ -44,7 +44,6 @@ export const archive: TraceFormat = {
 function eventRows(table: Table, roles: ArchiveRoles, into: TraceBuilder): RowParser {
   const times = new TimeColumns(table, [roles.start, roles.end], into.calendar, 's');
   const [type] = roles.state as [number];
-  const ended: number[] = [];
   let [lastIdentity, node] = [null as string | null, 0];
   return {
     read(row, line) {
@@ -64,9 +63,7 @@ function eventRows(table: Table, roles: ArchiveRoles, into: TraceBuilder): RowPa
         node = into.distinctNode(identity, name === '' || name === 'NULL' ? `node ${id}` : name, id);
         lastIdentity = identity;
       }
-      if (from > (ended[node] ?? Infinity))
-        into.log.remark('no data between two events of a node; treated as uptime', line, ['gap', 'gaps']);
-      ended[node] = Math.max(to, ended[node] ?? to);
+      into.observed.add(node, from, to);
       if (state === 0) return into.outage(node, from, to, line);
       into.seen(from);
       into.seen(to);

@@ -55,6 +55,7 @@ function driveRows(table: Table, roles: Roles<'time' | 'node' | 'state'>, into: 
       const node = into.node(nodes.at(row, line));
       into.seen(day);
       into.seen(day + DAY_SECONDS);
+      into.observed.add(node, day, day + DAY_SECONDS);
       total.driveDays++;
       total.failures += failed;
       if (failed === 1) into.failure(node, day, DAY_SECONDS, line, null);

@@ -1,12 +1,15 @@
+import { MixedSeries } from '../columns/mixed-series.js';
 import { NodeNames } from '../columns/node-names.js';
 import { isStateWord, StateColumn } from '../columns/states.js';
+import { linkEnds } from '../links/link-roles.js';
 import { watchLosses, watchSources } from '../links/probe-evidence.js';
+import { DOWN, UP } from '../observation/sampled-states.js';
 import { numberIn, type Cells } from '../table/cells.js';
 import { ROWS } from '../table/input-log.js';
 import { userNamedColumns, type Roles, type RowParser, type Table } from '../table/table.js';
 import { isUnixTime } from '../time/infer-unit.js';
 import { isDate, isTime, TimeColumns } from '../time/time-columns.js';
-import type { TraceBuilder } from '../trace-builder.js';
+import type { SharedState, TraceBuilder } from '../trace-builder.js';
 import { hostOf, type TraceFormat } from './format.js';
 import { tableRoles } from './outage-table.js';
 
@@ -57,31 +60,65 @@ function rolesInLine(cells: Cells): ChangeRoles | null {
   return null;
 }
 
+/** Refuses a list of current states, which has one row for each node. Several such files may form a history. */
+class Snapshot implements SharedState {
+  private rows = 0;
+  private readonly nodes = new Set<number>();
+  private hasUp = false;
+
+  constructor(private readonly into: TraceBuilder) {}
+
+  add(node: number, isUp: boolean): void {
+    if (this.rows++ === this.nodes.size) this.nodes.add(node);
+    this.hasUp ||= isUp;
+  }
+
+  finish(): void {
+    if (this.hasUp && this.rows > 1 && this.rows === this.nodes.size)
+      this.into.log.fail(
+        null,
+        `each of the ${this.rows} nodes has only one row, so the table shows their current states and not their history`,
+        'import a log with a row for each check or change, or several such files together',
+      );
+  }
+}
+
 function changeRows(table: Table, roles: ChangeRoles, into: TraceBuilder, isNodeGuessed: boolean): RowParser {
   const times = new TimeColumns(table, [roles.time], into.calendar);
   const nodes = new NodeNames(table, roles.node, hostOf(into.log.file), into.log);
   const states = new StateColumn(table, roles.state[0]!, into.options.down, into.log);
-  if (isNodeGuessed) nodes.noteAlternatives([...roles.time, ...roles.node, ...roles.state]);
+  const used = [...roles.time, ...roles.node, ...roles.state];
+  if (isNodeGuessed) nodes.noteAlternatives(used);
+  const isOneNode = roles.node.length === 0 && !isNodeGuessed;
+  // Several probers may report on one machine.
+  const probers = isNodeGuessed ? [] : linkEnds([table.headings, ...table.sample]).from;
+  const series = new MixedSeries(table, isOneNode ? null : [...used, ...probers], into);
+  const snapshot = into.shared(Snapshot);
   // Without a row that says up, the states give no outage an end.
   const lastsSeconds = states.isNeverUp ? into.options.lastsSeconds : undefined;
   const checkSource = watchSources(table, into);
   const checkLoss = watchLosses(table, into);
+  into.states.mayBeSamples = true;
   let hasUp = false;
   return {
+    watchedColumns: series.columns,
     read(row, line) {
       const time = times.at(row, roles.time, line);
       checkSource(row, line);
-      const isUp = states.at(row, line);
-      if (isUp === true) checkLoss(row, line);
+      const state = states.stateAt(row, line);
+      if (state === UP) checkLoss(row, line);
       const node = into.node(nodes.at(row, line));
-      hasUp ||= isUp === true;
-      if (isUp === null) into.seen(time);
-      else if (lastsSeconds === undefined) into.state(node, time, isUp, line, times.hasDates);
-      else if (isUp)
+      hasUp ||= state === UP;
+      series.add(node, time, row);
+      snapshot.add(node, state === UP);
+      if (state === null) into.seen(time);
+      else if (lastsSeconds === undefined) into.state(node, time, state, line, times.areLocal);
+      else if (state === UP)
         into.log.remark('says up, but --lasts ends the outages, because the first rows never do', line, ROWS);
-      else into.failure(node, time, lastsSeconds, line, null);
+      else if (state === DOWN) into.failure(node, time, lastsSeconds, line, null);
     },
     end() {
+      series.check(roles.node);
       if (!hasUp && lastsSeconds === undefined)
         into.log.note('no row says that a node is up, so no outage ends; if each row is a failure, pass --lasts 1h');
       return times.describe();

@@ -142,6 +142,6 @@ class Faults implements SharedState {
     }
     for (const { fault, time, line } of [...open.values()].flat())
       into.openOutage(fault.node, time, line, fault.details);
-    into.log.note('nodes that never failed are not in the file, so the availability is that of the nodes that did');
+    into.log.note('nodes that never failed are not in the file, so the uptime is that of the nodes that did');
   }
 }

@@ -7,6 +7,7 @@ import { disks } from './disks.js';
 import type { TraceFormat } from './format.js';
 import { google } from './google.js';
 import { faultEvents } from './fault-events.js';
+import { kubernetes } from './kubernetes.js';
 import { lanl } from './lanl.js';
 import { linkTable, STATED_LINK_TABLES } from './links.js';
 import { matrix, timedMatrix } from './matrix.js';
@@ -18,6 +19,7 @@ import { prometheusLinks, STATED_LINK_SERIES } from './prometheus-links.js';
 import { prometheus } from './prometheus.js';
 import { sessions } from './sessions.js';
 import { skypilot } from './skypilot.js';
+import { slurm } from './slurm.js';
 import { statuspage } from './statuspage.js';
 
 /**
@@ -29,6 +31,8 @@ export const TRACE_FORMATS: readonly TraceFormat[] = [
   prometheusLinks,
   prometheus,
   statuspage,
+  kubernetes,
+  slurm,
   lanl,
   backblaze,
   disks,

@@ -1,3 +1,4 @@
+import { DOWN, UP } from '../observation/sampled-states.js';
 import { numberIn, quoted, type Cells } from '../table/cells.js';
 import { ROWS } from '../table/input-log.js';
 import {
@@ -65,6 +66,7 @@ function eventRows(table: Table, roles: EventRoles, events: readonly string[], i
   const times = new TimeColumns(table, [roles.time], into.calendar, 'us');
   const [[machine], [type]] = [roles.node as [number], roles.state as [number]];
   const codes = `${events.indexOf('add')} (ADD), ${events.indexOf('remove')} (REMOVE) or ${events.indexOf('update')} (UPDATE)`;
+  into.states.listsArrivals = true;
   return {
     read(row, line) {
       const time = times.at(row, roles.time, line);
@@ -75,7 +77,7 @@ function eventRows(table: Table, roles: EventRoles, events: readonly string[], i
       const node = into.node(row.cell(machine));
       if (time >= AFTER_SECONDS) return into.log.remark('event after the end of the trace; omitted', line, ROWS);
       const at = time === 0 ? START_SECONDS : time;
-      if (event === 'add' || event === 'remove') into.state(node, at, event === 'add', line);
+      if (event === 'add' || event === 'remove') into.state(node, at, event === 'add' ? UP : DOWN, line);
       else into.seen(at);
     },
     end() {

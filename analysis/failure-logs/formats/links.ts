@@ -1,5 +1,6 @@
 import { nodeColumns } from '../columns/headings.js';
 import { IntervalTimes } from '../columns/interval-times.js';
+import { MixedSeries } from '../columns/mixed-series.js';
 import { NodeNames } from '../columns/node-names.js';
 import { LinkLog } from '../links/link-log.js';
 import { hasLoss, isMeasured, linkRoles, type LinkRoles } from '../links/link-roles.js';
@@ -7,7 +8,7 @@ import { ProbeCells } from '../links/probe-cells.js';
 import type { Cells } from '../table/cells.js';
 import { ROWS } from '../table/input-log.js';
 import type { Row } from '../table/row.js';
-import { columnOf, type Interpretation, type Preview, type RowParser, type Table } from '../table/table.js';
+import type { Interpretation, Preview, RowParser, Table } from '../table/table.js';
 import { isTimeOfDay } from '../time/dates.js';
 import { isTime } from '../time/time-columns.js';
 import type { TraceBuilder } from '../trace-builder.js';
@@ -42,26 +43,17 @@ export const linkTable = linkFormat('links', false);
 /** The formats of a table that is known to describe links. */
 export const STATED_LINK_TABLES: readonly TraceFormat[] = [linkFormat('links', true), linkFormat('uplink', true)];
 
-/** With one source, the targets may be machines. Without repeated pairs, the rows may be a table of latencies. */
+/** With one source and a state, the targets may be machines. Without repeated pairs, the rows may be a table of latencies. */
 function isClearlyLinks(roles: LinkRoles, { rows: [header = [], ...rows], named }: Preview): boolean {
   const { from, to, start, state, latency } = roles;
   if (from.length === 0) return false;
   const distinct = (columns: readonly number[]): number =>
     new Set(rows.map((cells) => columns.map((column) => cells[column]).join('\n'))).size;
-  if (start.length + state.length > 0)
-    return 'from' in named || distinct(from) > 1 || !nodeColumns(header).includes(to[0]!);
+  if (start.length > 0 && state.length === 0) return true;
+  if (state.length > 0) return 'from' in named || distinct(from) > 1 || !nodeColumns(header).includes(to[0]!);
   if (!isMeasured(roles)) return false;
   const mayRepeatLater = hasLoss(roles) && rows.length * header.length >= PARTIAL_SAMPLE_CELLS;
   return latency.length === 0 || mayRepeatLater || 2 * distinct([...from, ...to]) <= rows.length;
-}
-
-function noteHeadings(table: Table, roles: LinkRoles, { log, options }: TraceBuilder): void {
-  if (roles.from.length === 0)
-    log.note('no column names a source, so each file is one prober; otherwise, pass --columns from=COLUMN');
-  if (options.where === undefined && columnOf(table.headings, 'hop').length > 0)
-    log.note('the rows are the hops of a traceroute, which are mixed here; select the last hop with --where');
-  if (options.roundTrip !== true && /rtt|round|ping|avg/i.test(table.headings[roles.latency[0] ?? -1] ?? ''))
-    log.note('the latencies may be round-trip times; to halve them, pass --round-trip');
 }
 
 class LinkRows implements RowParser {
@@ -70,6 +62,7 @@ class LinkRows implements RowParser {
   private readonly cells: ProbeCells;
   private readonly sources: NodeNames;
   private readonly targets: NodeNames;
+  private readonly series: MixedSeries;
   private readonly isInterval: boolean;
   /** True if each row is a cut, because no column says more about it. */
   private readonly listsCuts: boolean;
@@ -101,21 +94,33 @@ class LinkRows implements RowParser {
     this.links = into.shared(LinkLog);
     this.links.isUplink = isUplink;
     this.links.hasProbes ||= isMeasured(roles) && !this.isInterval;
-    noteHeadings(table, roles, into);
+    this.links.readsRoundTrips = this.cells.isRoundTrip;
+    const used = Object.values(roles).flat();
+    this.series = new MixedSeries(table, this.isInterval ? null : used, into);
+    if (roles.from.length === 0)
+      log.note('no column names a source, so each file is one prober; otherwise, pass --columns from=COLUMN');
+  }
+
+  get watchedColumns(): readonly number[] {
+    return this.series.columns;
   }
 
   read(row: Row, line: number): void {
     const { into } = this;
-    const from = this.times.startOf(row, line);
-    const to = this.isInterval ? this.endOf(row, from, line) : from;
+    const start = this.times.startOf(row, line);
+    const end = this.isInterval ? this.endOf(row, start, line) : undefined;
     const result = this.listsCuts ? { loss: 1, latencyMs: NaN, packets: NaN } : this.cells.at(row, line);
     const hasResult = !Number.isNaN(result.loss) || !Number.isNaN(result.latencyMs);
     // RIPE Atlas omits both addresses if it could not look up the target.
     const lacksName = [this.roles.from, this.roles.to].some((end) => end.length > 0 && row.joined(end, '') === '');
     const rows =
       lacksName && !hasResult ? null : this.links.rowsOf(this.sources.at(row, line), this.targets.at(row, line), line);
+    const isAmbiguous = !this.isInterval && this.times.areLocal;
+    const from = isAmbiguous ? into.repeatedHour.timeOf(rows, start, line) : start;
+    const to = end ?? from;
     into.seen(from);
     if (to < Infinity) into.seen(to);
+    if (rows !== null) this.series.add(rows, from, row);
     if (hasResult && this.isInterval) rows?.intervals.push({ from, to, ...result });
     else if (hasResult) rows?.probes.add(from, result);
     else if (this.roles.state.length === 0) into.log.remark('no result; omitted', line, ROWS);
@@ -131,6 +136,7 @@ class LinkRows implements RowParser {
   }
 
   end(): Interpretation {
+    this.series.check();
     const times = this.times.describe();
     return { ...times, timeUnit: times.timeUnit + this.cells.description };
   }

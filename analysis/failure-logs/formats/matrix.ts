@@ -1,18 +1,19 @@
 import { isStateWord, StateColumn } from '../columns/states.js';
+import { DOWN, UP, type NodeState } from '../observation/sampled-states.js';
 import { isMissing, numberIn, quoted, type Cells } from '../table/cells.js';
 import { userNamedColumns, headingOf, isMostly, REMAINING, type RowParser, type Table } from '../table/table.js';
 import { isDate, isTime, TimeColumns } from '../time/time-columns.js';
 import type { TraceBuilder } from '../trace-builder.js';
 import type { TraceFormat } from './format.js';
 
-const UP = 49;
-const DOWN = 48;
+/** The character code of the digit 0. The digits 0 and 1 are the states `DOWN` and `UP`. */
+const ZERO = 48;
 /** The interval at which Bakkaloglu et al. probed web servers. */
 const DEFAULT_EVERY_SECONDS = 600;
 
 const NAME = {
   name: 'matrix',
-  description: 'availability samples with one column per host',
+  description: 'samples with one column per host',
   isGeneral: true,
   isWide: true,
 };
@@ -80,7 +81,7 @@ function sampleRows(table: Table, into: TraceBuilder): RowParser {
   const { everySeconds = DEFAULT_EVERY_SECONDS } = into.options;
   into.log.applicable.add('everySeconds');
   const hosts = hostsOf(table, into, 0);
-  const states = hosts.map(() => UP);
+  const states = hosts.map((): NodeState => UP);
   let time = 0;
   const advance = (): void => {
     into.seen(time);
@@ -92,14 +93,15 @@ function sampleRows(table: Table, into: TraceBuilder): RowParser {
         into.log.badRow(line, `${hosts.length} samples`, row.length);
       const changed: number[] = [];
       for (let index = 0; index < hosts.length; index++) {
-        if (row.letter(index) === states[index]) continue;
+        if (row.letter(index) === ZERO + states[index]!) continue;
         const value = row.number(index);
         if (value !== 0 && value !== 1) into.log.badRow(line, `0 or 1 in column ${index + 1}`, quoted(row.cell(index)));
-        if (DOWN + value !== states[index]) changed.push(index);
+        if (value !== states[index]) changed.push(index);
       }
       for (const index of changed) {
-        states[index] = UP + DOWN - states[index]!;
-        into.state(hosts[index]!, time, states[index] === UP, line);
+        states[index] = states[index] === UP ? DOWN : UP;
+        into.state(hosts[index]!, time, states[index], line);
+        into.observed.changedWithin(everySeconds);
       }
       advance();
     },
@@ -114,6 +116,7 @@ function sampleRows(table: Table, into: TraceBuilder): RowParser {
 function timedRows(table: Table, into: TraceBuilder): RowParser {
   const times = new TimeColumns(table, [[0]], into.calendar);
   const hosts = hostsOf(table, into, 1);
+  into.states.mayBeSamples = true;
   // The headings are host names, so they say nothing about the meaning of 0 and 1.
   const headings = table.headings.map((heading) => `${heading} up`);
   const columns = hosts.map(
@@ -122,9 +125,12 @@ function timedRows(table: Table, into: TraceBuilder): RowParser {
   return {
     read(row, line) {
       const time = times.at(row, [0], line);
-      const states = columns.map((column) => column.at(row, line));
-      for (const [index, isUp] of states.entries())
-        if (isUp !== null) into.state(hosts[index]!, time, isUp, line, times.hasDates);
+      const states = columns.map((column) => column.stateAt(row, line));
+      for (const [index, state] of states.entries()) {
+        if (state !== null) into.state(hosts[index]!, time, state, line, times.areLocal);
+        // A host without any state is unobserved throughout.
+        else into.observed.add(hosts[index]!, time, time);
+      }
     },
     end: () => times.describe(),
   };

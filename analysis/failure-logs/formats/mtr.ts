@@ -1,3 +1,5 @@
+import { getOrInsert, groupBy } from '../../../base/maps.js';
+import { directionText } from '../latency/latency-builder.js';
 import { IP_ADDRESS, type LinkRoles } from '../links/link-roles.js';
 import { LinkLog } from '../links/link-log.js';
 import { ProbeCells, type ProbeResult } from '../links/probe-cells.js';
@@ -34,19 +36,48 @@ export const [mtr, ...STATED_MTR] = toolFormats({ name: 'mtr', description: 'rep
 });
 
 interface Hop {
+  readonly number: number;
+  /** The name or the address that has answered. */
+  readonly address: string;
+  readonly result: ProbeResult;
+  readonly line: number;
+}
+
+interface Report {
   readonly time: number;
   readonly target: string;
-  readonly number: number;
-  readonly result: ProbeResult;
-  /** True if an address other than the target has answered. */
-  readonly isRouter: boolean;
-  readonly line: number;
+  last: Hop;
+  /** The addresses of all hops. */
+  readonly addresses: string[];
+}
+
+/** mtr's name for a hop that has not answered. */
+const SILENT = '???';
+
+/**
+ * Returns a test for the addresses that are not the target of these reports. A router's error "unreachable" counts as a reply
+ * and ends the report, so it looks like a nearer target. mtr prints names by default, so a router is also known by forwarding
+ * the probes of another report.
+ */
+function routerTest(target: string, reports: readonly Report[]): (address: string) => boolean {
+  const forwarders = new Set(
+    reports.flatMap(({ last, addresses }) =>
+      last.address === SILENT ? [] : addresses.filter((address) => address !== last.address),
+    ),
+  );
+  const isShownAsGiven = reports.some(({ last }) => last.address === target);
+  return (address) => {
+    if (address === target || address === SILENT || address === '') return false;
+    return forwarders.has(address) || (IP_ADDRESS.test(target) && (isShownAsGiven || IP_ADDRESS.test(address)));
+  };
 }
 
 /** Reads the last hop of each report. Routers limit their own replies, so the loss at other hops says nothing. */
 class MtrRows implements RowParser {
   private readonly cells: ProbeCells;
-  private readonly lastHops = new Map<string, Hop>();
+  private readonly reports = new Map<string, Report>();
+  /** One copy of each address. */
+  private readonly addresses = new Map<string, string>();
 
   constructor(
     table: Table,
@@ -66,11 +97,13 @@ class MtrRows implements RowParser {
     const result = { ...this.cells.at(row, line), packets: row.number(roles.sent[0] ?? -1) ?? NaN };
     const target = row.joined(roles.to, '');
     if (target === '') this.into.log.badRow(line, 'a name in Host', quoted(target));
-    const address = row.joined(roles.address, '');
-    const isRouter = address !== target && IP_ADDRESS.test(address) && IP_ADDRESS.test(target);
-    const key = `${time} ${target}`;
-    if (number >= (this.lastHops.get(key)?.number ?? 0))
-      this.lastHops.set(copyOf(key), { time, target: copyOf(target), number, result, isRouter, line });
+    const shown = row.joined(roles.address, '');
+    const address = getOrInsert(this.addresses, copyOf(shown), () => copyOf(shown));
+    const hop = { number, address, result, line };
+    const key = copyOf(`${time} ${target}`);
+    const report = getOrInsert(this.reports, key, () => ({ time, target: copyOf(target), last: hop, addresses: [] }));
+    report.addresses.push(address);
+    if (number >= report.last.number) report.last = hop;
   }
 
   private numberAt(row: Row, [column = -1]: readonly number[], expected: string, line: number): number {
@@ -85,15 +118,19 @@ class MtrRows implements RowParser {
     const links = into.shared(LinkLog);
     links.isUplink = this.isUplink;
     links.hasProbes = true;
-    for (const { time, target, result, isRouter, line } of this.lastHops.values()) {
-      into.seen(time);
-      if (isRouter) into.log.remark('the report ends at another address than its target; treated as lost', line, ROWS);
-      const probe = isRouter ? { ...result, loss: 1, latencyMs: NaN } : result;
-      links.rowsOf(hostOf(into.log.file), target, line)?.probes.add(time, probe);
+    links.readsRoundTrips = true;
+    for (const [target, reports] of groupBy(this.reports.values(), (report) => report.target)) {
+      const isRouter = routerTest(target, reports);
+      for (const { time, last } of reports) {
+        const { address, result, line } = last;
+        into.seen(time);
+        if (isRouter(address))
+          into.log.remark('the report ends at another address than its target; treated as lost', line, ROWS);
+        const probe = isRouter(address) ? { ...result, loss: 1, latencyMs: NaN } : result;
+        links.rowsOf(hostOf(into.log.file), target, line)?.probes.add(time, probe);
+      }
     }
     into.log.note('only the last hop of each report is read, because routers limit their own replies');
-    if (into.options.roundTrip !== true)
-      into.log.note('the latencies are round-trip times; to halve them, pass --round-trip');
-    return { timeUnit: 'Unix time in seconds', timeZone: null };
+    return { timeUnit: `Unix time in seconds; ${directionText(into.options.roundTrip ?? true)}`, timeZone: null };
   }
 }

@@ -1,3 +1,4 @@
+import { DOWN, UP } from '../observation/sampled-states.js';
 import { numberIn, quoted, type Cells } from '../table/cells.js';
 import { userNamedColumns, type RowParser, type Table } from '../table/table.js';
 import { TimeColumns } from '../time/time-columns.js';
@@ -81,7 +82,8 @@ function addRounds(
       'use a shorter window, such as --for 1d',
     );
   for (let round = 0; round < rounds; round++)
-    for (const [time, isUp, line] of changes) into.state(node, (round === 0 ? 0 : round * period) + time, isUp, line);
+    for (const [time, isUp, line] of changes)
+      into.state(node, (round === 0 ? 0 : round * period) + time, isUp ? UP : DOWN, line);
   into.seen(0);
   into.seen(period < Infinity ? rounds * period : last);
 }

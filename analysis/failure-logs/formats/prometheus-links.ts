@@ -1,4 +1,6 @@
 import { isValueRecord } from '../../../checkers/values.js';
+import { namesRoundTrip } from '../columns/headings.js';
+import { directionText } from '../latency/latency-builder.js';
 import { LinkLog } from '../links/link-log.js';
 import { linkEnds, withoutPort } from '../links/link-roles.js';
 import { inMilliseconds, LATENCY_MS_MAX, type ProbeResult } from '../links/probe-cells.js';
@@ -25,6 +27,9 @@ const ROUND_TRIP_SERIES: ReadonlyMap<string, { readonly label: string; readonly 
   // The blackbox exporter also times the lookup of the name, and the opening of its socket.
   ['probe_icmp_duration_seconds', { label: 'phase', value: 'rtt' }],
 ]);
+
+/** The blackbox exporter sets this metric whether or not the probe succeeds. */
+const TIMED_EVEN_IF_LOST = 'probe_duration_seconds';
 
 function seriesFormat(name: 'links' | 'uplink', isStated: boolean): TraceFormat {
   return {
@@ -78,11 +83,17 @@ function seriesRows(table: Table, roles: SeriesRoles, into: TraceBuilder, isUpli
       const [source, target] = [roles.from, roles.to].map((columns) => nameOf(row.joined(columns, '-')));
       if ((target === '' && !isUplink) || (source === '' && roles.from.length > 0))
         into.log.badRow(line, 'labels for a source and a target', quoted(JSON.stringify(labels)));
+      links.readsRoundTrips = namesRoundTrip(name);
       const rows = links.rowsOf(source || hostOf(into.log.file), target!, line);
       if (rows !== null && samples.length > 0)
-        into
-          .shared(SeriesLabels)
-          .add(rows, { labels, isLatency: quantity === 'latency', from: samples[0]![0], to: samples.at(-1)![0] }, line);
+        into.shared(SeriesLabels).add(rows, {
+          labels,
+          isLatency: quantity === 'latency',
+          needsState: name === TIMED_EVEN_IF_LOST && roles.latency.length === 0,
+          from: samples[0]![0],
+          to: samples.at(-1)![0],
+          line,
+        });
       for (const [time, value] of samples) {
         into.seen(time);
         if (!Number.isNaN(value)) rows?.probes.add(time, resultOf(value)!);
@@ -131,7 +142,7 @@ function converterOf(quantity: Quantity, metric: string, { options, log }: Trace
     return { expected: `a loss between 0 and ${whole} (see --loss-unit)`, resultOf: (value) => ofLoss(value / whole) };
   }
   log.applicable.add('latencyUnit');
-  if (options.roundTrip !== true) log.note('the latencies may be round-trip times; to halve them, pass --round-trip');
+  log.note(`the latencies were read as ${directionText(options.roundTrip ?? namesRoundTrip(metric))}`);
   const unit = options.latencyUnit ?? unitInHeading(metric.replace(/_min\b|_min_/, '_')) ?? 's';
   const resultOf = (value: number): ProbeResult | null => {
     const isLost = value < 0 || value === Infinity || (value === 0 && ROUND_TRIP_SERIES.has(metric));

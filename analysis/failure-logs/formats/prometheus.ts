@@ -113,12 +113,13 @@ function addOutages(node: number, samples: readonly Sample[], line: number, into
     const [[time, value], next] = [samples[index]!, samples[index + 1]];
     into.seen(time);
     const isGap = next !== undefined && next[0] - time >= GAP_STEPS * step;
-    if (isGap || Number.isNaN(value))
-      into.log.remark('samples are missing or NaN; treated as uptime', line, ['gap', 'gaps']);
+    const heldUntil = isGap || next === undefined ? time + step : next[0];
+    into.observed.add(node, time, Number.isNaN(value) ? time : heldUntil);
     if (!isGap && next?.[1] === value) continue;
+    if (!isGap && next !== undefined) into.observed.changedWithin(step);
     const details = { share: 1 - value };
     if (value < 1 && next === undefined) into.openOutage(node, samples[first]![0], line, details, time + step);
-    else if (value < 1) into.outage(node, samples[first]![0], isGap ? time + step : next![0], line, details);
+    else if (value < 1) into.outage(node, samples[first]![0], heldUntil, line, details);
     first = index + 1;
   }
 }

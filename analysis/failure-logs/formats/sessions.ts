@@ -20,11 +20,11 @@ const LENGTHS_MAX = 10_000;
 
 /**
  * The `.avt` files in Godfrey's Repository of Availability Traces. Each line has a node's name, its number of sessions
- * (periods of uptime), and the start and end of each session.
+ * (periods in which it was up), and the start and end of each session.
  */
 export const sessions: TraceFormat = {
   name: 'avt',
-  description: 'sessions of uptime, as in Godfrey’s .avt files',
+  description: 'sessions of nodes, as in Godfrey’s .avt files',
   isWide: true,
   match(preview) {
     const { rows, hasHeaderAbove, syntax } = preview;
@@ -102,8 +102,7 @@ class SessionRows implements RowParser {
     const interval = lengths.length < LENGTHS_MIN ? 0 : quantile(Float64Array.from(lengths).sort(), 0.1);
     const { from: first, to: last } = into;
     for (const [node, { from, to, line }] of this.spans) {
-      if (from > first + interval)
-        into.log.remark('first up after the trace begins; treated as up until then', line, NODES);
+      if (from > first + interval) into.observed.add(node, from, Infinity);
       if (to === last || last - to < interval) continue;
       into.log.remark('last session ends before the trace does; treated as down from then on', line, NODES);
       into.outage(node, to, last, line);

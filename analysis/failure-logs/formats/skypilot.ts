@@ -68,12 +68,13 @@ function addOutages(counts: readonly number[], gap: number, line: number, into: 
   const outages = counts.reduce((sum, count, index) => sum + Math.max(0, (counts[index - 1] ?? peak) - count), 0);
   if (outages > OUTAGES_MAX) log.fail(line, `the counts amount to ${outages} outages (the limit is ${OUTAGES_MAX})`);
   const end = counts.length * gap;
-  if (into.from < into.to && end !== into.to)
-    log.note('the traces differ in length; all start at time 0, and a node counts as up after its trace ends');
+  if (into.from < into.to && end !== into.to) log.note('the traces differ in length; all start at time 0');
   const host = hostOf(log.file);
   const nodes = Array.from({ length: peak }, (_, index) =>
     into.distinctNode(`${log.file} ${index + 1}`, peak === 1 ? host : `${host}/${index + 1}`, log.file),
   );
+  for (const node of nodes) into.observed.add(node, 0, end);
+  if (outages > 0) into.observed.changedWithin(gap);
   const downSince = new Float64Array(peak);
   let up = peak;
   for (const [index, count] of counts.entries()) {

@@ -102,6 +102,11 @@ export interface LatencyCells {
   describe(): Interpretation;
 }
 
+/** Says how latencies were read. */
+export function directionText(isRoundTrip: boolean): string {
+  return isRoundTrip ? 'round trips, halved' : 'one-way times (see --round-trip)';
+}
+
 /** Parses a cell such as `12.5 ms` into milliseconds. */
 function latencyWithUnit(cell: string): number | null {
   const seconds = /s$/i.test(cell) ? lengthIn(cell) : null;

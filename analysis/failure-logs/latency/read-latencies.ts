@@ -1,4 +1,4 @@
-import { matchingColumns, TIMES } from '../columns/headings.js';
+import { matchingColumns, namesRoundTrip, TIMES } from '../columns/headings.js';
 import { linkTable } from '../formats/links.js';
 import { prometheusLinks } from '../formats/prometheus-links.js';
 import { noteSimilarNames } from '../input-notes.js';
@@ -7,7 +7,7 @@ import { checkHasRows } from '../table/open-table.js';
 import { previewOf, TableReader, type TableOptions } from '../table/table-reader.js';
 import type { Unit } from '../time/units.js';
 import type { Latencies } from './latencies.js';
-import { LatencyBuilder } from './latency-builder.js';
+import { directionText, LatencyBuilder } from './latency-builder.js';
 import { DETECTED_LATENCY_FORMATS, LATENCY_FORMATS } from './latency-formats.js';
 import { LAYOUT_HINT } from './square-matrix.js';
 
@@ -15,7 +15,7 @@ import { LAYOUT_HINT } from './square-matrix.js';
 export interface LatencyOptions extends Omit<TableOptions, 'zone'> {
   /** The unit of the latencies. Default: from the heading, or else milliseconds. */
   readonly unit?: Unit;
-  /** If true, the values are round-trip times, and are halved. */
+  /** Whether the values are round-trip times, which are halved. Default: true if the heading says so, as `rtt_ms` does. */
   readonly roundTrip?: boolean;
 }
 
@@ -69,14 +69,11 @@ export class LatencyReader {
     const { into } = this;
     const { reading } = this.table.end();
     checkHasRows([reading], into.log);
-    const isRoundTrip = this.options.roundTrip === true;
-    const ms = into.matrix().map((row) => (isRoundTrip ? row.map((time) => time / 2) : row));
-    const direction = isRoundTrip ? 'round trips, halved' : 'one-way times (see --round-trip)';
-    const readings = [{ ...reading, timeUnit: `${reading.timeUnit}; ${direction}` }];
     // A matrix has no column of latencies, but its corner cell may name them, as in `RTT (ms)`.
-    const headings = [reading.columns['latency'], reading.columns['from']];
-    if (!isRoundTrip && /rtt|round|ping/i.test(headings.join()))
-      into.log.note('the heading suggests round-trip times; to halve them, pass --round-trip');
+    const headings = reading.columns['latency'] ?? reading.columns['from'] ?? [];
+    const isRoundTrip = this.options.roundTrip ?? headings.some(namesRoundTrip);
+    const ms = into.matrix().map((row) => (isRoundTrip ? row.map((time) => time / 2) : row));
+    const readings = [{ ...reading, timeUnit: `${reading.timeUnit}; ${directionText(isRoundTrip)}` }];
     if (reading.ignored.some((heading) => matchingColumns([heading], TIMES).length > 0 && /time|date/i.test(heading)))
       into.log.note('the times are ignored; to replay the changes of each link, pass --as links');
     noteSimilarNames(into.sites, 'sites', into.log);

@@ -2,6 +2,7 @@ import { counted } from '../../../checkers/values.js';
 import { getOrInsert } from '../../../base/maps.js';
 import { median, sumOf } from '../../../harness/statistics.js';
 import { unitedPeriods } from '../../../harness/timeline/periods.js';
+import { Cadence, commonInterval } from '../observation/cadence.js';
 import { copyOf } from '../table/cells.js';
 import { ROWS } from '../table/input-log.js';
 import type { SharedState, TraceBuilder } from '../trace-builder.js';
@@ -13,7 +14,8 @@ import { probedLinks, type ProbedLink } from './inference/probed-links.js';
 import type { CollectedLinks, LinkRows } from './link-rows.js';
 import { addMissingProbes } from './missing-probes.js';
 import type { ProbeResult } from './probe-cells.js';
-import { intervalOf, ProbeSeries, type Probes } from './probe-series.js';
+import { ProbeSeries } from './probe-series.js';
+import type { Probes } from './probes.js';
 import type { LinkLevel, LinkPeriod } from './recorded-link.js';
 
 /** Fewer intervals of one link are never taken for the windows of a prober. */
@@ -32,6 +34,8 @@ export class LinkLog implements SharedState, CollectedLinks {
   isUplink = false;
   /** True unless the rows have only a state. They may otherwise be changes of that state rather than probes. */
   hasProbes = false;
+  /** True if the rows that are being read say that they measure round trips. */
+  readsRoundTrips = false;
   private readonly bySource = new Map<string, Map<string, LinkRows>>();
   private addedProbes = 0;
 
@@ -40,7 +44,10 @@ export class LinkLog implements SharedState, CollectedLinks {
   /** Returns null for a site that probes itself. */
   rowsOf(source: string, target: string, line: number): LinkRows | null {
     const known = this.bySource.get(source)?.get(target);
-    if (known !== undefined) return known;
+    if (known !== undefined) {
+      known.isRoundTrip ||= this.readsRoundTrips;
+      return known;
+    }
     const { into } = this;
     if (source === target && !this.isUplink) {
       into.log.remark('the source is also the target; omitted', line, ROWS);
@@ -48,7 +55,8 @@ export class LinkLog implements SharedState, CollectedLinks {
     }
     into.node(source);
     if (!this.isUplink) into.node(target);
-    const rows = { source: copyOf(source), target: copyOf(target), line, probes: new ProbeSeries(), intervals: [] };
+    const ends = { source: copyOf(source), target: copyOf(target) };
+    const rows = { ...ends, line, isRoundTrip: this.readsRoundTrips, probes: new ProbeSeries(), intervals: [] };
     getOrInsert(this.bySource, rows.source, () => new Map()).set(rows.target, rows);
     return rows;
   }
@@ -106,43 +114,46 @@ export class LinkLog implements SharedState, CollectedLinks {
   }
 
   private observeProbes(): ObservedLink[] {
-    const { options, log, from, to } = this.into;
+    const { options, log, observed, from, to } = this.into;
     const isPeriodic = this.prepareProbes();
     const all = this.withProbes();
     const series = all.map(({ probes }) => probes.sorted());
-    const intervals = series.map(intervalOf);
-    const longest = intervals.reduce((most, interval) => Math.max(most, interval));
-    if (longest === 0 && options.everySeconds === undefined)
+    const usualInterval = commonInterval(series.map(({ times }) => times));
+    if (usualInterval === 0 && options.everySeconds === undefined)
       log.note('no link is probed twice, so each result holds until the log ends (see --every)');
     const packets = fillPacketCounts(series);
     if (packets !== undefined && series.some(({ losses }) => losses.some((loss) => loss > 0)))
       log.note(`no number of sent packets was read, so a probe is taken to have ${packets} (see --cut-after)`);
     const timed = all.map(({ source, target }, index): TimedProbes => {
       const probes = series[index]!;
-      const interval = isPeriodic ? (options.everySeconds ?? (intervals[index]! || longest || to - from)) : Infinity;
-      return { ...probes, source, target, timing: new ProbeTiming(probes.times, interval, { from, to }) };
+      const cadence = new Cadence(
+        probes.times,
+        usualInterval || to - from,
+        isPeriodic ? options.everySeconds : Infinity,
+      );
+      return { ...probes, source, target, timing: new ProbeTiming(probes, cadence, { from, to }) };
     });
     const links = probedLinks(timed, isPeriodic ? options.cutAfter : 1);
     this.noteInferences(timed, links);
+    for (const { resolution } of links.flatMap((link) => link.cuts)) observed.changedWithin(resolution);
     const { cuts, moveMax } = alignedCuts(links.map((link) => link.cuts));
     if (moveMax > 0)
       log.note(
         `cuts that one round of probes noticed got a common start or end, which moved by up to ${Math.ceil(moveMax)} s`,
       );
-    return all.map(({ source, target, line }, index) => {
-      const { gaps, silences, interval } = timed[index]!.timing;
-      const link = { ...links[index]!, cuts: cuts[index]!, gaps, silences, interval };
-      return { ...link, source, target, line, isProbed: isPeriodic, isListed: false };
+    return all.map(({ source, target, line, isRoundTrip }, index) => {
+      const { timing } = timed[index]!;
+      const { gaps, silences } = timing;
+      const link = { ...links[index]!, cuts: cuts[index]!, gaps, silences, ...(isPeriodic && { timing }) };
+      return { ...link, source, target, line, isRoundTrip, isProbed: isPeriodic, isListed: false };
     });
   }
 
   private noteInferences(series: readonly TimedProbes[], links: readonly ProbedLink[]): void {
-    const { log } = this.into;
+    const { log, options } = this.into;
     const averaged = sumOf(series, (probes) => probes.averaged);
     if (averaged > 0)
-      log.note(
-        `${counted(averaged, 'time')}, rows with one time and link had different results, which were averaged; if they measure different things, select one kind with --where`,
-      );
+      log.note(`${counted(averaged, 'time')}, rows with one time and link had different results, which were averaged`);
     const zeros = sumOf(series, (probes) => probes.zeros);
     if (zeros > 0) log.note(`${counted(zeros, 'probe')} with a latency of 0: treated as lost`);
     const strays = sumOf(links, ({ strayLosses }) => strayLosses);
@@ -151,9 +162,9 @@ export class LinkLog implements SharedState, CollectedLinks {
         `${counted(strays, 'lost probe')}: too few at a time for a cut, so treated as random loss; to make each a cut, pass --cut-after 1`,
       );
     const gaps = sumOf(series, ({ timing }) => timing.gaps.length);
-    if (gaps > 0)
+    if (gaps > 0 && options.missing !== 'up')
       log.note(
-        `${counted(gaps, 'gap')} in the probes of a link: a gap alone is not treated as an outage (see --every); if lost probes have no row, pass --missing lost`,
+        `${counted(gaps, 'gap')} in the probes of a link: that time is unobserved (see --every); if lost probes have no row, pass --missing lost; if the link worked, pass --missing up`,
       );
     if (links.some(({ usualLatencyMs }) => usualLatencyMs !== null))
       log.note(
@@ -185,7 +196,7 @@ function areWindows(intervals: LinkRows['intervals']): boolean {
   );
 }
 
-function listedLink({ source, target, line, intervals }: LinkRows, end: number): ObservedLink {
+function listedLink({ source, target, line, isRoundTrip, intervals }: LinkRows, end: number): ObservedLink {
   const sorted = intervals
     .map((interval) => ({ ...interval, to: Math.min(interval.to, end) }))
     .filter(({ from, to }) => to > from)
@@ -198,6 +209,7 @@ function listedLink({ source, target, line, intervals }: LinkRows, end: number):
     source,
     target,
     line,
+    isRoundTrip,
     cuts: unitedPeriods(sorted.filter(({ loss }) => loss === 1)),
     losses: levels(({ loss }) => loss),
     latencies: levels(({ latencyMs }) => latencyMs),
@@ -205,8 +217,7 @@ function listedLink({ source, target, line, intervals }: LinkRows, end: number):
     usualLatencyMs: null,
     gaps: [],
     silences: [],
-    interval: 0,
-    fringeSeconds: 0,
+    fringeIntervals: 0,
     isProbed: false,
     isListed: true,
   };

@@ -2,8 +2,8 @@ import type { Unit } from '../time/units.js';
 
 /** The meanings of a row that names a source and a target. */
 export const DIRECTIONS = ['both', 'one-way'] as const;
-/** The meanings of a probe that has no row. */
-export const MISSING_MEANINGS = ['unknown', 'lost'] as const;
+/** The meanings of a probe or a sample that has no row. */
+export const MISSING_MEANINGS = ['unknown', 'lost', 'up'] as const;
 export const LOSS_UNITS = ['percent', 'fraction'] as const;
 
 /** Options for reading a log of links. */
@@ -14,10 +14,16 @@ export interface LinkOptions {
   readonly lossUnit?: (typeof LOSS_UNITS)[number];
   /** The unit of a latency. Default: from the heading, or else milliseconds. */
   readonly latencyUnit?: Unit;
-  /** If true, the latencies and losses are those of round trips, and are divided between the two directions. */
+  /**
+   * Whether the latencies and losses are those of round trips, which are divided between the two directions. Default: true for
+   * ping and mtr, and if a heading says so, as `rtt_ms` does.
+   */
   readonly roundTrip?: boolean;
   /** The number of lost probes in a row that make a cut. Default: more than the usual loss explains. */
   readonly cutAfter?: number;
-  /** The meaning of a probe that has no row. Use `lost` if the prober writes only its replies. Default: `unknown`. */
+  /**
+   * The meaning of a probe or a sample that has no row. Use `lost` if the prober writes only its replies, and `up` to assume
+   * that nothing failed while it was off. Default: `unknown`.
+   */
   readonly missing?: (typeof MISSING_MEANINGS)[number];
 }

@@ -8,6 +8,8 @@ export interface LinkRows {
   readonly target: string;
   /** The first line that names the link. */
   readonly line: number;
+  /** True if the log says that its results are those of round trips. */
+  isRoundTrip: boolean;
   readonly probes: ProbeSeries;
   /** An interval that has not ended has Infinity as its end. */
   readonly intervals: (LinkPeriod & ProbeResult)[];

@@ -1,7 +1,7 @@
 import { counted } from '../../../checkers/values.js';
 import { median, quantile, sumOf } from '../../../harness/statistics.js';
+import { SILENCE_INTERVALS } from '../observation/cadence.js';
 import type { TraceBuilder } from '../trace-builder.js';
-import { SILENCE_INTERVALS } from './inference/probe-timing.js';
 import type { CollectedLinks, LinkRows } from './link-rows.js';
 import { directionKey } from './recorded-link.js';
 

@@ -1,5 +1,6 @@
+import { namesRoundTrip } from '../columns/headings.js';
 import { stateOfWord, StateColumn } from '../columns/states.js';
-import { latencyIn } from '../latency/latency-builder.js';
+import { directionText, latencyIn } from '../latency/latency-builder.js';
 import { SecondPass } from '../second-pass.js';
 import { isMissing, numberIn, quoted } from '../table/cells.js';
 import type { Row } from '../table/row.js';
@@ -29,7 +30,9 @@ export class ProbeCells {
   private readonly whole: 1 | 100;
   private readonly isWholeGuessed: boolean;
   private readonly unit: Unit;
-  /** Describes the unit of the latencies, if there are any. */
+  /** True if the columns show that the results are those of round trips. */
+  readonly isRoundTrip: boolean;
+  /** Describes the latencies, if there are any. */
   readonly description: string;
 
   /** @param givenUnit the unit of the latencies, if the user has stated it */
@@ -49,11 +52,14 @@ export class ProbeCells {
     this.isWholeGuessed = options.lossUnit === undefined && this.whole === 1;
     if (share !== undefined) log.applicable.add('lossUnit');
     const [latency] = roles.latency;
-    const stated = givenUnit ?? unitInHeading(table.headings[latency ?? -1]?.replace(/\bmin\b|_min|min_/i, ''));
+    const heading = table.headings[latency ?? -1] ?? '';
+    const stated = givenUnit ?? unitInHeading(heading.replace(/\bmin\b|_min|min_/i, ''));
     this.unit = stated ?? 'ms';
     if (latency !== undefined) log.applicable.add('latencyUnit');
     const source = stated === undefined ? ' (assumed; see --latency-unit)' : '';
-    this.description = latency === undefined ? '' : `; latencies in ${unitText(this.unit)}${source}`;
+    this.isRoundTrip = namesRoundTrip(heading) || averagesReplies(roles, heading);
+    const direction = directionText(options.roundTrip ?? this.isRoundTrip);
+    this.description = latency === undefined ? '' : `; latencies in ${unitText(this.unit)}${source}; ${direction}`;
   }
 
   /** @throws BadRow if a cell is malformed */
@@ -132,6 +138,11 @@ export class ProbeCells {
     const hint = latencyMs === null ? undefined : 'if its unit is wrong, pass --latency-unit';
     return this.into.log.badRow(line, expected, quoted(row.cell(column)), hint);
   }
+}
+
+/** A prober that counts its replies can time only whole round trips. */
+function averagesReplies({ received }: LinkRoles, heading: string): boolean {
+  return received.length > 0 && /^(avg|average|mean|median)$/i.test(heading);
 }
 
 export function inMilliseconds(number: number, unit: Unit): number {

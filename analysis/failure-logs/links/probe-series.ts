@@ -1,21 +1,10 @@
-import { median, quantile } from '../../../harness/statistics.js';
+import { median } from '../../../harness/statistics.js';
 import { ascending } from '../ascending.js';
 import { grown } from '../growing.js';
 import { ZERO_IS_LOST_ABOVE_MS } from '../latency/latency-builder.js';
+import { withoutCopies } from './late-copies.js';
 import type { ProbeResult } from './probe-cells.js';
-
-/** The probes of one link in order, with one entry for each time. A latency is NaN if it is unknown. */
-export interface Probes {
-  readonly times: Float64Array;
-  readonly losses: Float64Array;
-  readonly latenciesMs: Float64Array;
-  /** The number of packets in each probe, or NaN if the log does not give it. */
-  readonly packets: Float32Array;
-  /** The number of times at which several rows gave different results, which were averaged. */
-  readonly averaged: number;
-  /** The number of latencies of 0 that were taken for lost probes. */
-  readonly zeros: number;
-}
+import type { Probes } from './probes.js';
 
 /** More packets would hardly add evidence. */
 const PACKETS_MAX = 1_000_000;
@@ -50,7 +39,10 @@ export class ProbeSeries {
     this.length = 0;
   }
 
-  /** Sorts the probes, and joins those with equal times, such as the pings of one second or two metrics of one probe. */
+  /**
+   * Sorts the probes, drops copies, and joins those with equal times, such as the pings of one second or two metrics of one
+   * probe.
+   */
   sorted(): Probes {
     const order = ascending(this.times.subarray(0, this.length));
     const positive = this.latenciesMs.subarray(0, this.length).filter((latency) => latency > 0);
@@ -75,14 +67,14 @@ export class ProbeSeries {
       latenciesMs[count] = probe.latencyMs;
       packets[count] = probe.packets;
     }
-    return {
+    return withoutCopies({
       times: times.subarray(0, count),
       losses: losses.subarray(0, count),
       latenciesMs: latenciesMs.subarray(0, count),
       packets: packets.subarray(0, count),
       zeros,
       averaged,
-    };
+    });
   }
 }
 
@@ -144,19 +136,4 @@ class Mean {
   get value(): number {
     return this.sum / this.count;
   }
-}
-
-/** Fewer lost probes do not show whether waiting for them slows the prober. */
-const LOST_PROBES_MIN = 5;
-
-/**
- * Returns the usual time between two probes, or 0 if there is only one. The upper quartile allows for probers that send
- * short bursts, and a prober that waits for its timeouts is slower while the link is down.
- */
-export function intervalOf({ times, losses }: Probes): number {
-  const distances = times.subarray(1).map((time, index) => time - times[index]!);
-  if (distances.length === 0) return 0;
-  const afterLoss = distances.filter((_, index) => losses[index] === 1);
-  const usual = distances.length < LOST_PROBES_MIN ? Math.min(...distances) : quantile(distances.sort(), 0.75);
-  return afterLoss.length < LOST_PROBES_MIN ? usual : Math.max(usual, median(afterLoss));
 }

@@ -18,7 +18,7 @@ export interface RecordedLink {
   readonly bothWays: boolean;
   /** The periods in which no message gets through. They never overlap or touch. */
   readonly cuts: readonly LinkPeriod[];
-  /** The periods without probes, in which the link is replayed as usual. */
+  /** The periods without probes, in which the link is unobserved. */
   readonly gaps: readonly LinkPeriod[];
   /** The periods with another fraction of lost messages than `usualLoss`. */
   readonly losses: readonly LinkLevel[];

@@ -9,6 +9,9 @@ interface Series extends LinkPeriod {
   readonly labels: Readonly<Record<string, unknown>>;
   /** False for a state or a loss. */
   readonly isLatency: boolean;
+  /** True for a duration that a failed probe has too. */
+  readonly needsState: boolean;
+  readonly line: number;
 }
 
 /**
@@ -21,7 +24,7 @@ export class SeriesLabels implements SharedState {
   constructor(private readonly into: TraceBuilder) {}
 
   /** @throws UsageError if the link already has such a series with other labels */
-  add(link: LinkRows, series: Series, line: number): void {
+  add(link: LinkRows, series: Series): void {
     const known = getOrInsert(this.byLink, link, () => []);
     for (const other of known) {
       if (other.isLatency !== series.isLatency || other.to < series.from || series.to < other.from) continue;
@@ -30,7 +33,7 @@ export class SeriesLabels implements SharedState {
       if (label === undefined) continue;
       const [first, second] = [other, series].map(({ labels }) => textOf(labels[label]));
       this.into.log.fail(
-        line,
+        series.line,
         `two series from ${quoted(link.source)} to ${quoted(link.target)} differ in the label ${quoted(label)}, which is ${quoted(first!)} and ${quoted(second!)}`,
         `select one, as in --where metric.${label}=${first || second!}`,
       );
@@ -38,7 +41,18 @@ export class SeriesLabels implements SharedState {
     known.push(series);
   }
 
-  finish(): void {}
+  /** @throws UsageError if nothing tells the failed probes of some link from its slow ones */
+  finish(): void {
+    for (const [{ source, target }, all] of this.byLink) {
+      const timed = all.find(({ needsState }) => needsState);
+      if (timed !== undefined && all.every(({ isLatency }) => isLatency))
+        this.into.log.fail(
+          timed.line,
+          `the probes from ${quoted(source)} to ${quoted(target)} have only a duration, which does not show whether they failed`,
+          'export probe_success too, and import both files; if no probe failed, pass --columns latency=values',
+        );
+    }
+  }
 }
 
 function textOf(value: unknown): string {

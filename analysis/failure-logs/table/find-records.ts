@@ -83,7 +83,7 @@ export class JsonPreview {
       this.log.fail(
         null,
         `both ${paths.slice(0, 2).join(' and ')} could hold the records`,
-        `${pathHint(found.map(({ path }) => path))}; to read all keys, pass --records '*'`,
+        pathHint(found.map(({ path }) => path)) + wildcardHint(found.map(({ path }) => path)),
       );
     }
     return found[0] ?? null;
@@ -113,6 +113,13 @@ function recordTable(text: string, path: JsonPath, names: readonly string[], log
 
 function cellsInAll(records: readonly unknown[], field: JsonPath): Cells {
   return records.flatMap((record) => cellsOfRecord(record, [field]));
+}
+
+/** Names the path that matches all of these, if they differ in only one key. */
+function wildcardHint([first = [], ...others]: readonly JsonPath[]): string {
+  const keys = first.map((key, depth) => (others.every((path) => path[depth] === key) ? key : '*'));
+  const isMatch = others.every(({ length }) => length === first.length) && keys.indexOf('*') === keys.lastIndexOf('*');
+  return isMatch ? `; to read all keys, pass --records '${keys.join('.')}'` : '';
 }
 
 function pathHint(paths: readonly JsonPath[]): string {

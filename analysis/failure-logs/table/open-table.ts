@@ -91,6 +91,7 @@ export class OpenTable<Into extends TableTarget> implements RowSink {
   }
 
   uses(column: number): boolean {
+    if (this.parser.watchedColumns?.includes(column) === true) return true;
     return Object.values(this.roles).some((columns) => columns.includes(column) || columns.includes(REMAINING));
   }
 

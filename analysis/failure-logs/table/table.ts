@@ -63,6 +63,8 @@ export interface RowParser {
   readAgain?(): void;
   /** The number of lines that `read` accepted although they are not data, such as the statistics of ping. */
   readonly otherLines?: number;
+  /** The columns without a role that `read` looks at. */
+  readonly watchedColumns?: readonly number[];
   /** Called after the last row. Returns a description of how the values were interpreted. */
   end(): Interpretation;
 }

@@ -16,6 +16,18 @@ export interface TimeOptions {
   readonly dayFirst?: boolean;
   /** The time zone of dates that have no UTC offset, such as `Europe/Berlin`. Default: UTC. */
   readonly timeZone?: string;
+  /**
+   * A zone whose clocks went back when those of the log did.
+   *
+   * @internal
+   */
+  readonly guessedTimeZone?: string;
+  /**
+   * True if the rows are known to begin with the newest.
+   *
+   * @internal
+   */
+  readonly isNewestFirst?: boolean;
 }
 
 /** Times outside the years 1900 to 2500 are placeholders, or are in another unit than the rest of the file. */
@@ -32,7 +44,8 @@ export class Calendar {
     readonly log: InputLog,
   ) {
     this.order = new DateOrder(options.dayFirst, log);
-    this.zone = options.timeZone === undefined ? null : new TimeZone(options.timeZone);
+    const name = options.timeZone ?? options.guessedTimeZone;
+    this.zone = name === undefined ? null : new TimeZone(name);
   }
 }
 
@@ -91,6 +104,11 @@ export class TimeColumns {
         `${columnText(table, zone)} is not applied; select one zone with --where, and name it with --time-zone`,
       );
     this.isUtc = /\b(utc|gmt)\b/.test(headingOf(table.headings[present[0]?.at(-1) ?? -1] ?? ''));
+  }
+
+  /** True if the times so far are dates without an offset, which a change of the clocks can make ambiguous. */
+  get areLocal(): boolean {
+    return this.counts.local > 0 && this.counts.withOffset === 0 && !this.isUtc;
   }
 
   private unitOf(cells: readonly string[], columns: readonly number[], documented: Unit | undefined): InferredUnit {
@@ -168,7 +186,8 @@ export class TimeColumns {
     const { local, withOffset } = this.counts;
     const { order, options } = this.calendar;
     const given = this.isUtc ? 'UTC (from the heading)' : options.timeZone;
-    const zone = given ?? 'not stated; read as UTC (see --time-zone)';
+    const assumed = options.guessedTimeZone ? `${options.guessedTimeZone}, whose clocks repeat the same hour` : 'UTC';
+    const zone = given ?? `not stated; read as ${assumed} (see --time-zone)`;
     const zones = [...(withOffset > 0 ? ['as stated in each date'] : []), ...(local > 0 ? [zone] : [])];
     return {
       timeUnit: this.hasDates ? order.describe() : this.description,

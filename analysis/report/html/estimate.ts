@@ -16,6 +16,12 @@ export interface Estimates {
   readonly runs: number;
   /** The number of placements that were counted directly. */
   readonly placements?: number;
+  /** True if those are all possible placements. */
+  readonly isExact?: boolean;
+  /** The percentage of the trace in which some member or link was unobserved, if there is any. */
+  readonly unobserved?: number;
+  /** The number of replicas of each key, if a group has more nodes than that. */
+  readonly replicas?: number;
   readonly estimates: Readonly<Record<string, Estimate | null>>;
   readonly measuredRuns: Readonly<Record<string, number>>;
 }
@@ -64,14 +70,23 @@ export function estimateLines(
   const suffix = unit === 'ms' ? ` ${shown.name}` : '';
   const isCounted = table === 'count';
   const all = isCounted ? (row.placements ?? 0) : row.runs;
-  if (isCounted && all === 1) return [text(mean) + suffix];
+  const isCertain = isCounted && countsEveryPlacement(row);
+  if (isCertain && low === high) return [text(mean) + suffix];
   const near = needed === undefined ? 'no variation' : `${text(low)} to ${text(high)}`;
   const interval = isFar(high, unit, shown.size) ? `${durationInOwnUnit(low)} to ${durationInOwnUnit(high)}` : near;
   return [
     text(mean) + suffix,
-    count < 2 ? 'no interval' : interval,
-    ...(count < all ? [`${count} of ${all}${isCounted ? '' : ' runs'}`] : []),
+    count < 2 && !isCertain ? 'no interval' : interval,
+    ...fewerValuesLines(count, all, isCounted),
   ];
+}
+
+function fewerValuesLines(count: number, all: number, isCounted: boolean): string[] {
+  return count < all ? [`${count} of ${all}${isCounted ? '' : ' runs'}`] : [];
+}
+
+function countsEveryPlacement({ placements, isExact = false }: Estimates): boolean {
+  return isExact || placements === 1;
 }
 
 function isFar(high: number, unit: string, unitSize: number): boolean {

@@ -122,6 +122,17 @@ export function uniformResults(rows: readonly StudyRow[]): string {
   return sentences.filter(Boolean).join(' ');
 }
 
+/** Says for how much of the trace the placements were unobserved. Returns false if they never were. */
+export function unobservedText(rows: readonly Estimates[]): string | false {
+  const percentages = rows.map(({ unobserved = 0 }) => Number(unobserved.toPrecision(2)));
+  const most = Math.max(0, ...percentages);
+  const amount = `${percentages.every((percentage) => percentage === most) ? '' : 'up to '}${most} %`;
+  return (
+    most > 0 &&
+    `Some member or link was unobserved for ${amount} of the time. The intervals of downtime allow for any state in that time.`
+  );
+}
+
 function requestsText(rows: readonly StudyRow[]): string | false {
   const isServed = isFlawless(rows, 'availability');
   const unanswered = unansweredMax(rows);
@@ -168,11 +179,19 @@ function tableOf(
 
 function labelOf(row: StudyRow): string[] {
   const whole = configurationText(row);
-  if (whole.length <= LABEL_CHARS_MAX) return [whole];
+  const replicas = replicasSuffix(row);
+  if (whole.length <= LABEL_CHARS_MAX) return [whole + replicas];
   const [first = '', ...others] = Object.entries(row.settings).map((pair) => pair.join('='));
   const start = `${row.scenario} ${first}`.trimEnd();
   const isSplit = start.length > LABEL_CHARS_MAX && first !== '';
-  return [isSplit ? row.scenario : start, ...(isSplit ? [first, ...others] : others).map((setting) => `  ${setting}`)];
+  return [
+    (isSplit ? row.scenario : start) + replicas,
+    ...(isSplit ? [first, ...others] : others).map((setting) => `  ${setting}`),
+  ];
+}
+
+export function replicasSuffix({ replicas }: Estimates): string {
+  return replicas === undefined ? '' : ` with ${counted(replicas, 'replica')}`;
 }
 
 export function unmeasuredLines(row: StudyRow): string[] {

@@ -78,6 +78,12 @@ const scenario = z.object({
   settings: z.record(z.string(), z.string()),
   runs: count,
   placements: count.optional().describe('The number of placements that were counted directly from the trace'),
+  isExact: z.boolean().optional().describe('True if those are all possible placements, so that their mean is exact'),
+  unobserved: z
+    .number()
+    .optional()
+    .describe('The mean percentage of the trace in which some member or link was unobserved; absent if there is none'),
+  replicas: count.optional().describe('The number of replicas of each key, if a group has more nodes than that'),
   period: z
     .object({ from: z.number(), to: z.number() })
     .optional()

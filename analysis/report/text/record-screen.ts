@@ -30,7 +30,8 @@ export function screenOf(title: string, entries: readonly Entry[], terminal: Ter
 
 /** Formats how a failure trace was read, its statistics and a timeline of its outages. */
 export function recordScreen(file: string, record: FailureRecord, summary: RecordSummary, terminal: Terminal): string {
-  const { nodes, outages, availability, upSeconds, downSeconds, together, downAtOnce, causes, remarks } = summary;
+  const { nodes, outages, availability, unobserved, upSeconds, downSeconds, together, downAtOnce } = summary;
+  const { causes, remarks } = summary;
   const frequent = causes.slice(0, CAUSES_MAX).map(([cause, count]) => `${cause} ×${count}`);
   const entries: Entry[] = [
     ...readingEntries(summary.readings ?? []),
@@ -39,9 +40,10 @@ export function recordScreen(file: string, record: FailureRecord, summary: Recor
       'outages',
       `${outages}; at most ${downAtOnce} down at the same time; ${percent(together, 0)} within 5 min of another node’s outage`,
     ],
-    ['availability', `${(100 * availability).toFixed(3)} %`],
-    ['uptime', spread(upSeconds)],
-    ['downtime', spread(downSeconds)],
+    ['uptime', `${fractionText(availability)}${unobserved > 0 ? ' of the observed time' : ''}`],
+    ['unobserved', unobserved > 0 ? unobservedText(summary) : ''],
+    ['time to fail', spread(upSeconds)],
+    ['repair time', spread(downSeconds)],
     ['unmerged', summary.beforeMerging === undefined ? '' : listedText(summary.beforeMerging)],
     ['causes', frequent.join(', ')],
     ...remarks.map((remark): Entry => ['note', remark]),
@@ -49,6 +51,15 @@ export function recordScreen(file: string, record: FailureRecord, summary: Recor
   return [...screenOf(`${file}   ${summary.format}`, entries, terminal), '', ...picture(record, terminal.columns)].join(
     '\n',
   );
+}
+
+function fractionText(fraction: number): string {
+  return `${(100 * fraction).toFixed(3)} %`;
+}
+
+function unobservedText({ availability, unobserved }: RecordSummary): string {
+  const least = availability * (1 - unobserved);
+  return `${fractionText(unobserved)} of the time (drawn as ?), so the uptime of all of it is ${fractionText(least)} to ${fractionText(least + unobserved)}`;
 }
 
 export function readingEntries(readings: readonly Reading[]): Entry[] {
@@ -92,9 +103,12 @@ function picture(record: FailureRecord, columns: number): string[] {
   const width = Math.min(24, Math.max(...worst.map((node) => nodes[node]!.length)));
   const rows = pictureOf(record, worst, Math.max(20, Math.min(100, columns - width - 6)));
   return worst.map((node, row) => {
-    const shades = rows[row]!.map(
-      (share) => SHADES[Math.min(SHADES.length - 1, Math.ceil(share * (SHADES.length - 1)))],
-    );
+    const gaps = record.unobserved.get(nodes[node]!) ?? [];
+    const shades = rows[row]!.map((share, slice, { length }) => {
+      const middle = record.from + ((slice + 0.5) * (record.to - record.from)) / length;
+      if (share <= 0 && gaps.some(({ from, to }) => from <= middle && middle < to)) return '?';
+      return SHADES[Math.min(SHADES.length - 1, Math.ceil(share * (SHADES.length - 1)))];
+    });
     return `  ${onOneLine(nodes[node]!).slice(0, width).padEnd(width)}  ${shades.join('')}`;
   });
 }

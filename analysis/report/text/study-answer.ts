@@ -2,7 +2,7 @@ import type { StudyMetric } from '../json/study-report.js';
 import { configurationText } from '../html/configuration-text.js';
 import { estimateLines, uptimeBounds, type Estimate } from '../html/estimate.js';
 import { shownMetrics } from '../html/shown-metrics.js';
-import type { StudyRow } from '../html/study-tables.js';
+import { replicasSuffix, type StudyRow } from '../html/study-tables.js';
 
 /** The metrics of every scenario. Any other one without a table is in the study's `timeUntil` or `metrics`. */
 const OF_REQUESTS: readonly string[] = [
@@ -58,15 +58,21 @@ export function answerText(metrics: readonly StudyMetric[], rows: readonly Study
   const metric = metrics.find((candidate) => measured.every((row) => hasValue(row, candidate)));
   if (metric === undefined || measured.length === 0) return undefined;
   const estimateOf = (row: StudyRow): Estimate => row.estimates[metric.name]!;
-  const valueOf = (row: StudyRow): string => estimateLines(row, metric, true)[0] + unitSuffix(metric);
+  const valueOf = (row: StudyRow): string => {
+    const [mean = '', interval] = estimateLines(row, metric, true);
+    // A mean that rests on unobserved time must not be cited without its range.
+    const range = row.unobserved === undefined || metric.table === undefined ? '' : ` (${interval})`;
+    return mean + unitSuffix(metric) + range;
+  };
   const sorted = measured.toSorted((a, b) => estimateOf(a).mean - estimateOf(b).mean);
   const lowest = sorted[0]!;
   const highest = sorted.at(-1)!;
+  const nameOf = (row: StudyRow): string => configurationText(row) + replicasSuffix(row);
   if (rows.length === 1) return `${metric.name} ${valueOf(lowest)}`;
-  if (lowest === highest) return `${metric.name} ${valueOf(lowest)} (${configurationText(lowest)})`;
+  if (lowest === highest) return `${metric.name} ${valueOf(lowest)} (${nameOf(lowest)})`;
   if (valueOf(lowest) === valueOf(highest)) return `${metric.name} ${valueOf(lowest)} in each measured configuration`;
   const overlap = estimateOf(lowest).high >= estimateOf(highest).low ? ', but the intervals overlap' : '';
-  const end = (row: StudyRow): string => `${valueOf(row)} (${configurationText(row)})`;
+  const end = (row: StudyRow): string => `${valueOf(row)} (${nameOf(row)})`;
   return `${metric.name} from ${end(lowest)} to ${end(highest)}${overlap}`;
 }
 

@@ -51,7 +51,7 @@ Examples:
   splitbrain import failures.csv
   splitbrain import tickets.csv --columns start=Opened,end=Closed,node=Asset --where region=eu
   splitbrain import failures.csv --from 30d --for 7d --speed 10000 --out week.yaml && splitbrain run week.yaml
-  splitbrain import probes.csv --round-trip --figure links.svg
+  splitbrain import probes.csv --figure links.svg
   splitbrain import latencies.csv --nodes dublin,tokyo,oregon --out far.yaml
   splitbrain import history.edn --figure incident.svg --out incident.yaml`,
     )
@@ -66,7 +66,7 @@ function addReadingOptions(command: Command): void {
     .optionsGroup('Reading the input:')
     .option(
       '--as <format>',
-      'outages, changes, links, uplink, matrix, prometheus, statuspage, google, alibaba, backblaze, faults, skypilot, bamboo, lanl, fta, avt, disks, profile, latencies or history (default: detected)',
+      'outages, changes, links, uplink, matrix, prometheus, statuspage, kubernetes, google, alibaba, backblaze, faults, skypilot, bamboo, lanl, fta, avt, disks, profile, latencies or history (default: detected)',
     )
     .option('--records <path>', 'path to the records in a JSON file, e.g. data.items')
     .option(
@@ -87,9 +87,10 @@ function addReadingOptions(command: Command): void {
     .option('--time-zone <name>', 'time zone of the dates, e.g. Europe/Berlin')
     .option(
       '--every <time>',
-      'sampling interval of a matrix (default: 10min), of instance counts or of probes',
+      'sampling interval of a matrix (default: 10min), of instance counts, of samples or of probes',
       instantOption,
     )
+    .option('--missing <meaning>', 'whether a probe or sample without a row is unknown, lost or up (default: unknown)')
     .option('--lasts <time>', 'duration of failures that have no end time', instantOption)
     .option('--zone <columns>', "columns that give a node's location, e.g. rack or rack,enclosure")
     .option(
@@ -97,7 +98,11 @@ function addReadingOptions(command: Command): void {
       'number of machines, including those that never failed and are not in the log',
       countOption,
     )
-    .option('--round-trip', 'the latency table or the log of links holds round trips')
+    .option(
+      '--round-trip',
+      'the latencies are round trips, to be halved (default: for ping, mtr and headings such as rtt)',
+    )
+    .option('--no-round-trip', 'the latencies are one-way times')
     .option('--unsorted', 'sort all rows in memory; needed only for some long inputs from a pipe');
 }
 
@@ -106,7 +111,6 @@ function addLinkOptions(command: Command): void {
     .optionsGroup('Reading a log of links:')
     .option('--direction <which>', 'whether a row applies to both directions or is one-way (default: detected)')
     .option('--cut-after <probes>', 'number of lost probes in a row that make a cut (default: detected)', countOption)
-    .option('--missing <meaning>', 'whether a probe without a row is unknown or lost (default: unknown)')
     .option('--loss-unit <unit>', 'percent or fraction (default: detected)')
     .option('--latency-unit <unit>', 'unit of the latencies (default: from the heading, or ms)');
 }

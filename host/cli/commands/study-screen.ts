@@ -8,10 +8,12 @@ import type { FigureTable } from '../../../analysis/report/html/figure-table.js'
 import { atHighestLoad } from '../../../analysis/report/html/study-figures/sweeps.js';
 import {
   headingOf,
+  replicasSuffix,
   sliceTables,
   studyTables,
   uniformResults,
   unmeasuredLines,
+  unobservedText,
   withVaryingSettings,
   type StudyRow,
   type StudyTable,
@@ -21,6 +23,7 @@ import {
   aligned,
   dimParagraph,
   flowed,
+  grouped,
   hangingParagraph,
   joinedBlocks,
   many,
@@ -64,7 +67,7 @@ export function studyScreen(result: StudyResult, terminal: Terminal, isFull = fa
   return joinedBlocks([
     [
       ...hangingParagraph(headline, terminal).map((line) => terminal.paint('bold', line)),
-      ...paragraph(`${runsText(result)}.`, 2, terminal),
+      ...paragraph([`${runsText(result)}.`, unobservedText(rows)].filter(Boolean).join(' '), 2, terminal),
     ],
     ...failureGroups(failures).map(({ title, first }) => [
       `  ${terminal.paint('red', '✗')} ${title}`,
@@ -100,11 +103,18 @@ function runsText({ seeds, scenarios, warnings, resumed }: StudyResult): string 
   );
   const parts = [
     `${seeds} seeds each`,
-    counts.length > 0 && `${counts.join(' or ')} counted`,
+    counts.length > 0 && countedText(counts, scenarios),
     resumed > 0 && `${resumed} runs reused`,
     scenarios.length > 0 && `${violations}${hasSkipped ? ' in the simulated time, which skips steady periods' : ''}`,
   ];
   return parts.filter(Boolean).join(', ');
+}
+
+function countedText(counts: readonly string[], rows: readonly StudyRow[]): string {
+  const sampled = rows.filter(({ placements = 1, isExact = false }) => placements > 1 && !isExact);
+  if (sampled.length === 0) return `all ${counts.join(' or ')} counted (their mean is exact)`;
+  const exact = new Set(rows.flatMap(({ placements, isExact }) => (isExact === true ? (placements ?? []) : [])));
+  return `${counts.join(' or ')} counted${exact.size === 0 ? '' : ` (the mean of ${[...exact].map(grouped).join(' or ')} is exact)`}`;
 }
 
 function experimentsText(experiments: readonly FigureTable[]): string | undefined {
@@ -128,7 +138,7 @@ function answerCells(columns: readonly StudyMetric[], rows: readonly StudyRow[])
   return [
     ['', ...headings, ...(hasOutcomes ? ['violations'] : [])],
     ...rows.map((row) => [
-      [configurationText(row), ...unmeasuredLines(row)].join(''),
+      [configurationText(row), replicasSuffix(row), ...unmeasuredLines(row)].join(''),
       ...columns.map((metric) => oneLineCell(row, metric)),
       ...(hasOutcomes ? [outcomeLines(row).join(', ')] : []),
     ]),

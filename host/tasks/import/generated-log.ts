@@ -11,7 +11,7 @@ const YEAR_SECONDS = 365 * 86_400;
 /** A larger ratio between the two logs gets a warning. */
 const RATIO_MAX = 1.25;
 
-type Totals = Pick<RecordSummary, 'nodes' | 'outages' | 'seconds' | 'availability'>;
+type Totals = Pick<RecordSummary, 'nodes' | 'outages' | 'seconds' | 'availability' | 'unobserved'>;
 
 /**
  * Writes a synthetic log from the distributions that were fitted to a source, and compares the two.
@@ -31,7 +31,13 @@ export function writeGeneratedLog(
   const reader = new RecordReader(out, { unit: 's' });
   writeAtomically(out, alsoRead(withLineEnds(generateRecord({ up, down }, nodes, seconds, '1')), reader));
   const record = reader.finish();
-  const generated = { nodes, seconds, outages: record.outages.length, availability: availabilityOf(record) };
+  const generated = {
+    nodes,
+    seconds,
+    unobserved: 0,
+    outages: record.outages.length,
+    availability: availabilityOf(record),
+  };
   const lines: ImportLine[] = [
     ['wrote', out],
     ['source', totalsText(source)],
@@ -58,12 +64,12 @@ function* alsoRead(pieces: Iterable<string>, reader: RecordReader): Generator<st
   }
 }
 
-function rateOf({ outages, nodes, seconds }: Totals): number {
-  return (outages * YEAR_SECONDS) / (nodes * seconds);
+function rateOf({ outages, nodes, seconds, unobserved }: Totals): number {
+  return (outages * YEAR_SECONDS) / (nodes * seconds * (1 - unobserved));
 }
 
 function totalsText(totals: Totals): string {
   const { outages, nodes, seconds, availability } = totals;
   const size = `${many(outages, 'outage')} of ${many(nodes, 'node')} in ${spanText(seconds)}`;
-  return `${roundText(rateOf(totals))} outages per node and year, availability ${(100 * availability).toFixed(3)} % (${size})`;
+  return `${roundText(rateOf(totals))} outages per node and year, uptime ${(100 * availability).toFixed(3)} % (${size})`;
 }

@@ -116,8 +116,8 @@ function withLinks({ input: { network } }: Scenario, links: NonNullable<Relived[
 }
 
 async function latenciesOf(text: AsyncIterable<string>, file: string, flags: ImportOptions): Promise<Imported> {
-  const { nodes = DEFAULT_NODES, roundTrip = false } = flags;
-  const reader = new LatencyReader(shown(file), { ...readOptions(flags), roundTrip });
+  const { nodes = DEFAULT_NODES } = flags;
+  const reader = new LatencyReader(shown(file), readOptions(flags));
   for await (const piece of text) reader.take(piece);
   const latencies = reader.finish();
   const { places, readings = [], remarks = [] } = latencies;

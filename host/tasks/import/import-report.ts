@@ -51,7 +51,8 @@ const failureLog = z
     nodes: count,
     outages: count,
     seconds: z.number().describe('The time that the log covers'),
-    availability: z.number().describe('The fraction of time that nodes were up, averaged over all nodes'),
+    availability: z.number().describe('The uptime: the fraction of the observed time in which nodes were up'),
+    unobserved: z.number().describe('The fraction of the time in which nodes were neither seen up nor down'),
     upSeconds: durations.describe("The time from the end of an outage to the same node's next outage"),
     downSeconds: durations.describe('The duration of outages'),
     beforeMerging: z

@@ -20,9 +20,8 @@ export function durabilityLimit({ mean, low }: Estimate, replay: Replay | undefi
   if (low < FRACTION_OF_COUNT_MIN * allowed && mean >= allowed)
     return `${subject} the number of seeds; raise \`seeds\` to bring it towards ${durationText(allowed)}`;
   if (!isBound) return null;
-  return count.placements.length > 1
-    ? `${subject} the number of placements; raise \`placement.count\``
-    : `${subject} the length of the trace; use a longer trace, or \`placement: random\``;
+  if (!count.isExact) return `${subject} the number of placements; raise \`placement.count\``;
+  return `${subject} the length of the trace; use a longer one`;
 }
 
 function durationText(durationMs: number): string {

@@ -3,6 +3,7 @@ import { US_PER_MS, type Micros } from '../../../engine/time.js';
 import type { Estimate } from '../../../analysis/report/html/estimate.js';
 import { csvLine } from '../../../analysis/report/csv.js';
 import type { StudyMetric, TimingCounts } from '../../../analysis/report/json/study-report.js';
+import { unobservedTime } from './estimator/counted-estimates.js';
 import { pooledPercentiles } from './estimator/distributions.js';
 import { durabilityEstimates, meanTimeToLossOf, MTTDL } from './estimator/durability-estimates.js';
 import { mapEstimate, proportionOf, weightedEstimate } from './estimator/intervals.js';
@@ -99,6 +100,12 @@ export interface Summed extends Configuration {
   readonly runs: number;
   /** The number of placements that were counted directly, if the study has a trace. */
   readonly placements?: number;
+  /** True if those are all possible placements, each counted once. */
+  readonly isExact?: boolean;
+  /** The mean percentage of the trace in which some member or link of a placement was unobserved, if there is any. */
+  readonly unobserved?: number;
+  /** The number of replicas of each key, if a group has more nodes than that. */
+  readonly replicas?: number;
   /** The mean start and end of the period that the runs measured, in microseconds. */
   readonly period?: { readonly from: number; readonly to: number };
   /** True if at least 1 % of the requests had waited past the threshold of an outage when the runs ended. */
@@ -146,12 +153,11 @@ export function sumUp(
       }),
       ...configurationMetricsOf(study, metrics).map((metric) => configurationSample(metric, replay, group, combined)),
     ];
-    const counts = replay?.count.placements ?? [];
     const estimates = samples.map(({ name, estimate }) => [name, estimate]);
     return {
       ...configuration,
       runs: group.length,
-      ...(counts.length > 0 && { placements: counts.length }),
+      ...(replay && factsOfCount(replay)),
       ...meanPeriod(group),
       ...(hasOverdue(group) && { hasOverdue: true }),
       violations: group.filter(({ verdict }) => verdict === 'violation').length,
@@ -162,6 +168,17 @@ export function sumUp(
       timeUntil: Object.fromEntries(timers.map((timer) => [timer.name, timingCounts(group, timer)])),
     };
   });
+}
+
+function factsOfCount(replay: Replay): Pick<Summed, 'placements' | 'isExact' | 'unobserved' | 'replicas'> {
+  const { placements, isExact, until } = replay.count;
+  const unobserved = (100 * unobservedTime(replay.count)) / until;
+  return {
+    ...(placements.length > 0 && { placements: placements.length }),
+    ...(placements.length > 1 && isExact && { isExact }),
+    ...(unobserved > 0 && { unobserved }),
+    ...definedFields(replay, ['replicas']),
+  };
 }
 
 function partMetricNames({ partMetrics }: Study): string[] {
@@ -261,6 +278,7 @@ export function* tableCsv(
   const serviceMetrics = inColumnOrder([...ofRuns, ...configurationMetricsOf(study, ofRuns)]);
   const serviceNames = [...serviceMetrics, ...lastMetricsOf(study)].map(({ name }) => name);
   const hasFailures = summed.some(({ failed }) => failed > 0);
+  const hasUnobserved = summed.some(({ unobserved }) => unobserved !== undefined);
   const columns = [
     ...METRIC_NAMES.flatMap(estimateColumns),
     'undecided',
@@ -268,6 +286,7 @@ export function* tableCsv(
     ...partNames.flatMap(estimateColumns),
     ...(hasFailures ? ['failed'] : []),
     ...serviceNames.flatMap(estimateColumns),
+    ...(hasUnobserved ? ['unobserved'] : []),
   ];
   yield `\ufeff${csvLine(['scenario', ...settings, 'runs', 'violations', ...columns])}`;
   for (const { scenario, settings: given, runs, violations, undecided, estimates, ...counts } of summed) {
@@ -286,6 +305,7 @@ export function* tableCsv(
       ...settings.map((name) => valueOf(given[name])),
       ...outcome,
       ...serviceNames.flatMap(cells),
+      ...(hasUnobserved ? [rounded(counts.unobserved ?? 0)] : []),
     ]);
   }
 }

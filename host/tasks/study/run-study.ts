@@ -300,6 +300,7 @@ async function writeResults(
     services: titled(servicesOfRuns(study, measured, lanes)),
     firstRuns: titled(firstRunsOf(study, measured)),
     experiments: figures,
+    traceLength: trace?.length,
     threshold,
     warnings,
   });

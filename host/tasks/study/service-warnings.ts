@@ -117,11 +117,13 @@ export function serviceWarnings(
       .map(({ name, runs, ...configured }) => ({ name, text: find(runs, configured) }))
       .filter(({ text }) => text !== null);
     if (found.length === 0) return [];
-    const isGeneral =
-      found.length > 1 && found.length === groups.length && new Set(found.map(({ text }) => text)).size === 1;
-    const texts = isGeneral
-      ? [`In every configuration, ${found[0]!.text}`]
-      : found.map(({ name, text }) => `${name}: ${text}`);
+    const texts = Array.from(
+      groupBy(found, ({ text }) => text),
+      ([text, same]) =>
+        same.length > 1 && same.length === groups.length
+          ? `In every configuration, ${text}`
+          : `${someOf(same.map(({ name }) => name))}: ${text}`,
+    );
     return { kind, message: `${someOf(texts, '. ')}. ${advice}`, configurations: found.map(({ name }) => name) };
   });
 }

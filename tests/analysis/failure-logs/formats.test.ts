@@ -25,7 +25,7 @@ describe('node sessions (.avt)', () => {
     expect(found.remarks).toEqual([
       '1 node (at line 4): never up; omitted',
       '1 node (at line 5): listed more than once; the first line is used',
-      '1 node (at line 3): first up after the trace begins; treated as up until then',
+      expect.stringMatching(/^1 node: unobserved for part of the time/),
     ]);
   });
 

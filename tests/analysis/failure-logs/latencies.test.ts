@@ -43,7 +43,7 @@ describe('a latency matrix', () => {
     ['a lower triangle', 'from,a,b,c\na,0\nb,10,0\nc,50.5,15,0'],
     ['no row labels', 'a,b,c\n0,10,50.5\n10,0,15\n50.5,15,0'],
     ['one pair per row', 'from,to,latency\na,b,9\na,b,11\na,c,50.5\nb,c,15'],
-    ['several statistics per row', 'Source,Destination,min_rtt_us,avg_rtt_us\na,b,1,10000\na,c,1,50500\nb,c,1,15000'],
+    ['several statistics per row', 'Source,Destination,min_rtt_us,avg_rtt_us\na,b,1,20000\na,c,1,101000\nb,c,1,30000'],
     ['JSON Lines', '{"src":"a","dst":"b","ms":10}\n{"src":"a","dst":"c","ms":50.5}\n{"src":"c","dst":"b","ms":15}'],
     ['nested JSON objects', '{"a":{"a":0,"b":10,"c":50.5},"b":{"a":10,"c":15},"c":{"c":0}}'],
   ])('is detected and read with %s', (_, text) => {
@@ -67,9 +67,8 @@ describe('a latency matrix', () => {
     expect(latencies.remarks).toEqual([
       '2 pairs: only one direction is given; it is used for both',
       '1 pair: no latency is given',
-      'the heading suggests round-trip times; to halve them, pass --round-trip',
     ]);
-    expect(summariseLatencies(latencies)).toMatchObject({ least: 10, most: 20, detours: 0 });
+    expect(summariseLatencies(latencies)).toMatchObject({ least: 10 / 2, most: 20 / 2, detours: 0 });
     expect(() => linksAt(latencies, ['a', 'c'])).toThrow('no latency is given between a and c');
   });
 

@@ -30,7 +30,8 @@ function recipes(kinds: readonly (typeof EVENT_KINDS)[number][]) {
 }
 
 function read(rows: readonly ProbeRow[], prober: Prober, options: ReadOptions = {}): FailureRecord {
-  return readRecord(probeLog(rows, prober), 'x.csv', options);
+  // The known networks state the loss of a whole probe.
+  return readRecord(probeLog(rows, prober), 'x.csv', { roundTrip: false, ...options });
 }
 
 function countsOf(record: FailureRecord) {

@@ -26,7 +26,7 @@ describe('probes', () => {
     const text = mesh(header, (...probe) => (isCut(...probe) ? down : up));
     const { partitions, outages, pairs } = summaryOf(text);
     expect({ ...partitions, outages }).toEqual({ complete: NONE, partial: HALF_HOUR, oneWay: NONE, outages: 0 });
-    const latencyMs = /rtt|avg/.test(header) ? 80 : null;
+    const latencyMs = /rtt|avg/.test(header) ? 80 / 2 : null;
     expect(pairs).toContainEqual({
       source: 'a',
       target: 'c',
@@ -136,7 +136,7 @@ describe('probes', () => {
       return [start, start + 25 + (minute % 2), 'x.org', ...(isDuring(minute) ? [100, ''] : [0, 58])];
     });
     const summary = summaryOf(['start,end,target,packet_loss,ping_avg', ...rows].join('\n'));
-    expect(summary).toMatchObject({ outages: 0, latencyPeriods: 0, pairs: [{ cutSeconds: 1_800, latencyMs: 58 }] });
+    expect(summary).toMatchObject({ outages: 0, latencyPeriods: 0, pairs: [{ cutSeconds: 1_800, latencyMs: 58 / 2 }] });
   });
 
   it('that are often lost singly are random loss, unless --cut-after says otherwise', () => {
@@ -264,7 +264,7 @@ describe('probes', () => {
   });
 
   it('that were lost are no latency in a table either', () => {
-    const between = (lines: string[]): number => readLatencies(lines, 'x.csv').ms[0]![1]!;
+    const between = (lines: string[]): number => readLatencies(lines, 'x.csv', { roundTrip: false }).ms[0]![1]!;
     expect(between(['from,to,rtt,loss_pct', 'a,c,80,0', 'a,c,1000,100'])).toBe(80);
     expect(between(['from,to,rtt,status', 'a,c,80,ok', 'a,c,1000,timeout'])).toBe(80);
     expect(between(['from,to,rtt', 'a,c,80', 'a,c,0'])).toBe(80);

@@ -41,7 +41,7 @@ describe('Prometheus series of one link', () => {
       seriesOf(phase('rtt'), (minute) => (isDuring(minute) ? 0 : 0.001)),
       seriesOf(phase('setup'), () => 0.0001),
     );
-    expect(summaryOf(text).pairs).toMatchObject([{ cuts: 1, cutSeconds: 1_800, latencyMs: 1 }]);
+    expect(summaryOf(text).pairs).toMatchObject([{ cuts: 1, cutSeconds: 1_800, latencyMs: 1 / 2 }]);
   });
 
   it('are refused if they differ in another label, unless one follows the other', () => {
@@ -51,12 +51,12 @@ describe('Prometheus series of one link', () => {
       seriesOf(pod('y'), () => 0.03),
     );
     expect(errorOf(simultaneous)).toMatch(/differ in the label "pod".*--where metric.pod=x/);
-    expect(summaryOf(simultaneous, { where: ['metric.pod=y'] }).pairs).toMatchObject([{ latencyMs: 30 }]);
+    expect(summaryOf(simultaneous, { where: ['metric.pod=y'] }).pairs).toMatchObject([{ latencyMs: 30 / 2 }]);
     const restarted = query(
       seriesOf(pod('x'), () => 0.01, 0, 30),
       seriesOf(pod('y'), () => 0.01, 30),
     );
-    expect(summaryOf(restarted).pairs).toMatchObject([{ latencyMs: 10, gaps: 0 }]);
+    expect(summaryOf(restarted).pairs).toMatchObject([{ latencyMs: 10 / 2, gaps: 0 }]);
   });
 });
 

@@ -43,7 +43,7 @@ function minute(lost: (number: number) => string[]): string[] {
 }
 
 function expectCut({ pairs }: LinkSummary, seconds: number): void {
-  expect(pairs).toMatchObject([{ source: 'home', cuts: 1, gaps: 0, loss: 0, latencyMs: 8 }]);
+  expect(pairs).toMatchObject([{ source: 'home', cuts: 1, gaps: 0, loss: 0, latencyMs: 8 / 2 }]);
   expect(pairs[0]!.cutSeconds).toBeCloseTo(seconds, 1);
 }
 
@@ -132,7 +132,7 @@ describe('the reports of mtr', () => {
   ])('show the cut at their last hop: %s', (_, lines) => {
     expect(summaryOf(lines)).toMatchObject({
       lossPeriods: 0,
-      pairs: [{ cuts: 1, cutSeconds: 600, loss: 0, latencyMs: 12.4 }],
+      pairs: [{ cuts: 1, cutSeconds: 600, loss: 0, latencyMs: 12.4 / 2 }],
     });
   });
 

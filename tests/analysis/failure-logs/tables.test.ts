@@ -283,7 +283,9 @@ describe('a table of states', () => {
   it('gives the same outages in any row order', () => {
     const sample = fc.tuple(fc.nat(40), fc.constantFrom('a', 'b'), fc.constantFrom('up', 'down'));
     const samples = fc.uniqueArray(sample, { minLength: 1, selector: ([time, node]) => `${time}${node}` });
-    const outagesOf = (given: readonly unknown[][]) => readTrace(['time,node,state', ...given].join('\n')).outages;
+    const outagesOf = (given: readonly unknown[][]) =>
+      // The first row keeps the table from being a snapshot, with one row for each node.
+      readTrace(['time,node,state', '-1,a,up', '-1,b,up', ...given].join('\n')).outages;
     fc.assert(
       fc.property(
         samples,
@@ -304,7 +306,7 @@ describe('a table of states', () => {
     const text = ['00:00,a,up', '01:50,a,down', '01:10,a,up', '03:00,a,up']
       .map((row) => `2023-11-05 ${row}`)
       .join('\n');
-    expect(readTrace(text).outages).toEqual([['a', 6_600, 6_600]]);
+    expect(readTrace(text).outages).toEqual([['a', 6_600, 7_800]]);
     expect(readTrace(text, { timeZone: 'America/New_York' }).outages).toEqual([['a', 6_600, 7_800]]);
   });
 });

@@ -29,8 +29,10 @@ it('uptime includes a loss of the quorum that few placements have, in every outp
   } = result.scenarios[0]!.estimates;
   // 18 of the 1,140 groups hold both m1 and m2, and have no quorum for half of the time.
   const truth = 100 * (1 - 18 / 1_140 / 2);
-  for (const { low, high } of [uptime!, quorum!, ofWrite!])
-    expect([low! < truth, truth < high!, high! - low! < 1]).toEqual([true, true, true]);
+  expect(quorum).toEqual({ mean: expect.closeTo(truth, 9), low: quorum!.mean, high: quorum!.mean });
+  // Elections add less than a second a day.
+  for (const { low, high } of [uptime!, ofWrite!])
+    expect([low! < truth, truth - 0.001 < high!, high! - low! < 0.01]).toEqual([true, true, true]);
   expect(downtime!.mean).toBeCloseTo(counted!.mean! + added!.mean!);
   expect(place.output('table.csv')).toContain(`,${Number(uptime!.mean!.toPrecision(7))},`);
   expect(place.output('figures/metric-uptime.svg')).toContain(`>${uptime!.mean!.toFixed(3)}<`);
@@ -45,13 +47,13 @@ it('durability is the time at risk divided by the losses, or a lower bound', asy
   );
   const [three, four] = result.scenarios.map(({ estimates }) => estimates);
   // One of the four groups of three loses every copy after a day, and the others are at risk for all ten days.
-  expect(three!['counted mean time to data loss']!.mean! / DAY_MS / (1 + 3 * 10)).toBeCloseTo(1, 0.7);
+  expect(three!['counted mean time to data loss']!.mean! / DAY_MS).toBeCloseTo(1 + 3 * 10);
   expect(three!['counted time to loss']!.mean).toBe(DAY_MS);
   expect(three!['mean time to data loss']!.mean).toBeLessThanOrEqual(three!['counted mean time to data loss']!.mean!);
-  // Without a loss, 3.7 losses are still plausible.
+  // There is one group of four. Without a loss, 3.7 losses are still plausible.
   expect(four!['counted mean time to data loss']).toEqual({
     mean: null,
-    low: expect.closeTo((2_000 * 10 * DAY_MS) / 3.68, -10),
+    low: expect.closeTo((10 * DAY_MS) / 3.68, -7),
     high: null,
   });
 });
@@ -185,14 +187,15 @@ it('the example and the timeline say which configuration has which machines', as
 });
 
 it.each([
-  ['seeds', 'a,5,10\nb,5,10\nc,19,20', 'placement: random'],
-  ['placement.count', 'a,5,10\nc,19,20', 'placement: random'],
-  ['placement: random', 'a,5,10\nc,19,20', ''],
-])('a bound on durability says that it needs `%s`', async (key, outages, placement) => {
+  ['`seeds`', 'a,5,10\nb,5,10\nc,19,20', 30, ''],
+  ['`placement.count`', 'a,5,10\nc,19,20', 30, ''],
+  ['a longer one', 'a,5,10\nc,19,20', 4, ''],
+  ['a longer one', 'a,5,10\nc,19,20', 30, 'placement: most-failures'],
+])('a bound on durability says that it needs %s', async (need, outages, fleetSize, placement) => {
   writeTrace(outages);
-  const trace = 'trace: { file: t.csv, fleetSize: 4, nodes: 3, means: wipe }';
+  const trace = `trace: { file: t.csv, fleetSize: ${fleetSize}, nodes: 3, means: wipe }`;
   const { warnings } = await place.study(`${trace}\nprotocols: [abd]\n${placement}\nseeds: 2`);
-  expect(warnings.find(({ kind }) => kind === 'durability-bound')?.message).toContain(`\`${key}\``);
+  expect(warnings.find(({ kind }) => kind === 'durability-bound')?.message).toContain(need);
 });
 
 it('a violation is named, with a command that repeats it', async () => {

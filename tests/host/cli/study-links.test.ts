@@ -21,11 +21,11 @@ it('`import` draws the links, and writes a scenario that runs', async () => {
   );
   const { stdout } = await place.run(['import', 'probes.csv', '--figure', 'probes.svg', '--out', 'probes.yaml']);
   expect(stdout).toContain('1 complete (5 s), 0 partial, 0 one-way');
-  expect(stdout).toMatch(/<a> – b +·+█+ +20 ms/);
+  expect(stdout).toMatch(/<a> – b +·+█+ +10 ms/);
   expect(readFileSync(place.path('probes.svg'), 'utf8')).toContain('&lt;a');
   expect((await place.run(['run', 'probes.yaml'])).stdout).toContain('partition {n1} | {n2}');
   const summary = importShape.parse(JSON.parse((await place.run(['import', 'probes.csv', '--json'])).stdout));
-  expect(summary).toMatchObject({ format: 'links', sites: 3, least: 20, most: 30 });
+  expect(summary).toMatchObject({ format: 'links', sites: 3, least: 20 / 2, most: 30 / 2 });
 });
 
 it('`import` draws neither a gap in the probes nor the link of a host that is down as healthy', async () => {

@@ -88,7 +88,8 @@ it('the interval allows for a quorum that the protocol does not declare, and a w
   const keys = 'trace: { file: t.csv, nodes: 3 }\nplacement: random\nseeds: 2';
   place.write('terse.ts', storeWith('{ quorum: () => 1 }'));
   const result = await place.study(`${keys}\nprotocols: [{ protocol: terse.ts, options: { r: 1, w: 3 } }]`);
-  expect(covers(result, 'uptime', 100 - (3 / 20) * 50)).toBe(true);
+  // Writes stop while any member is down: m1 for 50 % of the time, and 19 others for 0.01 % each.
+  expect(covers(result, 'uptime', 100 - (3 / 20) * (50 + 19 * 0.01))).toBe(true);
   expect(result.warnings.map(({ kind }) => kind)).toContain('unsampled');
   place.write('wrong.ts', storeWith('{ quorum: () => 1, requestQuorum: () => 0 }'));
   place.write('x.yaml', `name: x\n${keys}\nprotocols: [wrong.ts]`);

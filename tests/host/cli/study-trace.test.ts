@@ -63,7 +63,7 @@ const fleetStudy = (csv: string, keys: string) => {
 it('every swept node comes from the trace, and the result names the placement', async () => {
   const result = await fleetStudy(
     RACKS,
-    'trace: { file: fleet.csv, nodes: 1 }\nprotocols: [abd]\nset: { nodes: [1, 3] }',
+    'trace: { file: fleet.csv, nodes: 1 }\nprotocols: [abd]\nplacement: most-failures\nset: { nodes: [1, 3] }',
   );
   expect(meansOf(result, 'uptime')).toEqual(near(80, 80));
   expect(result.trace!.placements![0]).toContain('most-failures');

@@ -59,8 +59,8 @@ function allLostRuns(links: readonly TimedProbes[]): LostRun[][] {
   const byDirection = new Map(links.map(({ source, target }, index) => [directionKey(source, target), runs[index]!]));
   return links.map(({ source, target, timing }, index) => {
     const opposite = byDirection.get(directionKey(target, source)) ?? [];
-    const slack = (1 - ROUND_INTERVALS) * timing.interval;
     return runs[index]!.map(({ begin, end, from, to }) => {
+      const slack = (1 - ROUND_INTERVALS) * timing.intervalAt(from);
       const other = opposite[firstIndex(opposite, (run) => run.from >= from - slack)];
       return {
         begin,

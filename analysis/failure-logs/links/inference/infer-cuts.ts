@@ -1,6 +1,7 @@
 import { overlapOf } from '../../../../harness/load/service-sample.js';
 import { commonPeriods, periodsWithout, unitedPeriods } from '../../../../harness/timeline/periods.js';
-import type { ProbedCut } from './probe-timing.js';
+import { SILENCE_INTERVALS } from '../../observation/cadence.js';
+import type { ProbedCut, ProbeTiming } from './probe-timing.js';
 import type { LinkPeriod } from '../recorded-link.js';
 
 /** The evidence about one link. */
@@ -9,7 +10,10 @@ export interface Observed {
   readonly gaps: readonly LinkPeriod[];
   /** The gaps, and the periods of single missing probes. */
   readonly silences: readonly LinkPeriod[];
-  readonly interval: number;
+  /** Absent unless the periods come from periodic probes. */
+  readonly timing?: ProbeTiming;
+  /** See `ProbedLink`. */
+  readonly fringeIntervals: number;
 }
 
 /**
@@ -42,14 +46,34 @@ function alignedTimes(
   return times;
 }
 
+function intervalAt({ timing }: Observed, time: number): number {
+  return timing?.intervalAt(time) ?? 0;
+}
+
+/**
+ * Returns the cuts of a faster prober during which a slower one got no reply. For example, a cut of 40 s may fall between two
+ * probes that are a minute apart. The earlier of these says nothing about it.
+ */
+export function cutsMissedBy(slower: Observed, faster: Observed): LinkPeriod[] {
+  return faster.cuts.filter(({ from, to }) => {
+    const interval = intervalAt(faster, from);
+    if (intervalAt(slower, from) <= SILENCE_INTERVALS * interval) return false;
+    // The cut may have ended just after its last lost probe.
+    return slower.timing?.hasReplyIn({ from, to: to - interval }) === false;
+  });
+}
+
 /**
  * Returns the periods in which at least one of these links is cut, and none is known to work.
  *
  * @param unknown the periods in which a link is not known to work
  */
 export function allCut(links: readonly Observed[], unknown: 'gaps' | 'silences'): LinkPeriod[] {
+  const withCuts = links.filter(({ cuts }) => cuts.length > 0);
+  const notWorking = (link: Observed): LinkPeriod[] =>
+    unitedPeriods([...link.cuts, ...link[unknown], ...withCuts.flatMap((other) => cutsMissedBy(link, other))]);
   return links.reduce(
-    (periods, link) => commonPeriods(periods, unitedPeriods([...link.cuts, ...link[unknown]])),
+    (periods, link) => (periods.length === 0 ? periods : commonPeriods(periods, notWorking(link))),
     unitedPeriods(links.flatMap(({ cuts }) => cuts)),
   );
 }
@@ -58,14 +82,10 @@ export function allCut(links: readonly Observed[], unknown: 'gaps' | 'silences')
  * Returns the parts of some cuts outside a known failure, except for short ones at its edges. For example, one ping that is
  * lost at random just before both directions are cut is no one-way partition.
  */
-export function beyondFringes(
-  cuts: readonly LinkPeriod[],
-  known: readonly LinkPeriod[],
-  fringeSeconds: number,
-): LinkPeriod[] {
+export function beyondFringes(cuts: readonly LinkPeriod[], known: readonly LinkPeriod[], link: Observed): LinkPeriod[] {
   const edges = new Set(known.flatMap(({ from, to }) => [from, to]));
   return periodsWithout(cuts, known).filter(
-    ({ from, to }) => to - from > fringeSeconds || !(edges.has(from) || edges.has(to)),
+    ({ from, to }) => !(edges.has(from) || edges.has(to)) || to - from > link.fringeIntervals * intervalAt(link, from),
   );
 }
 
@@ -76,11 +96,11 @@ export function commonGaps([first, ...others]: readonly Pick<Observed, 'gaps'>[]
 
 /** Returns the parts of some cuts during which none of these links was probed. */
 export function whileUnprobed(cuts: readonly LinkPeriod[], links: readonly Observed[]): LinkPeriod[] {
-  const interval = links.reduce((most, link) => Math.max(most, link.interval), 0);
   const gaps = commonGaps(links);
   const parts = commonGaps(links.map(({ silences }) => ({ gaps: silences }))).flatMap((silence) => {
     const overlapping = cuts.filter((cut) => overlapOf(cut, silence) > 0);
     if (overlapping.length === 0) return [];
+    const interval = links.reduce((most, link) => Math.max(most, intervalAt(link, silence.from)), 0);
     // Each prober notices a change up to one interval late.
     const widened = { from: silence.from - 2 * interval, to: silence.to + 2 * interval };
     const isGap = gaps.some((gap) => overlapOf(gap, silence) > 0);

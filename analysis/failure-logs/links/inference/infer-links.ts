@@ -1,8 +1,8 @@
 import { counted } from '../../../../checkers/values.js';
 import { groupBy } from '../../../../base/maps.js';
-import { commonPeriods, unitedPeriods } from '../../../../harness/timeline/periods.js';
+import { commonPeriods, periodsWithout, unitedPeriods } from '../../../../harness/timeline/periods.js';
 import type { TraceBuilder } from '../../trace-builder.js';
-import { allCut, beyondFringes, commonGaps, whileUnprobed, type Observed } from './infer-cuts.js';
+import { allCut, beyondFringes, commonGaps, cutsMissedBy, whileUnprobed, type Observed } from './infer-cuts.js';
 import {
   directionKey,
   type LinkLevel,
@@ -10,14 +10,14 @@ import {
   type RecordedLink,
   type RecordedLinks,
 } from '../recorded-link.js';
-import { sitePairs, type SitePair } from '../site-pairs.js';
+import { sitePairs, unprobedPeriods, type SitePair } from '../site-pairs.js';
 
 /** The rows of one direction between two sites, as periods. */
 export interface ObservedLink extends Omit<RecordedLink, 'bothWays'>, Observed {
   readonly target: string;
   readonly line: number;
-  /** See `ProbedLink`. It is 0 for a list of intervals. */
-  readonly fringeSeconds: number;
+  /** See `LinkRows`. */
+  readonly isRoundTrip: boolean;
   /** True if the periods come from periodic probes. */
   readonly isProbed: boolean;
   /** True if they come from a list of intervals. */
@@ -25,10 +25,26 @@ export interface ObservedLink extends Omit<RecordedLink, 'bothWays'>, Observed {
 }
 
 /** Decides which hosts were down, and to which directions each link's periods apply. Each decision gets a note. */
-export function inferLinks(observed: readonly ObservedLink[], isUplink: boolean, into: TraceBuilder): RecordedLinks {
-  const links = isUplink ? uplinks(observed, into) : withDirections(withoutDownHosts(observed, into), into);
-  const all = into.options.roundTrip === true ? links.map(oneWayOfRoundTrip) : links;
-  return { all, omitsHealthy: isUplink || !observed.some(({ isProbed }) => isProbed) };
+export function inferLinks(measured: readonly ObservedLink[], isUplink: boolean, into: TraceBuilder): RecordedLinks {
+  const isHalved = ({ isRoundTrip }: ObservedLink): boolean => into.options.roundTrip ?? isRoundTrip;
+  const observed = measured.map((link) => (isHalved(link) ? oneWayOfRoundTrip(link) : link));
+  const all = isUplink ? uplinks(observed, into) : withDirections(withoutDownHosts(observed, into), into);
+  const isAssumedUp = into.options.missing === 'up';
+  if (isAssumedUp) into.log.note('a link is taken to work while it has no probes');
+  else noteObservedSites(all, into);
+  return {
+    all: isAssumedUp ? all.map((link) => ({ ...link, gaps: [] })) : all,
+    omitsHealthy: isAssumedUp || isUplink || !observed.some(({ isProbed }) => isProbed),
+  };
+}
+
+/** A site is observed while any of its links is. */
+function noteObservedSites(all: readonly RecordedLink[], into: TraceBuilder): void {
+  for (const pair of sitePairs(all)) {
+    const observed = periodsWithout([{ from: -Infinity, to: Infinity }], unprobedPeriods(pair));
+    for (const site of [pair.a, pair.b ?? pair.a])
+      for (const { from, to } of observed) into.observed.add(into.node(site), from, to);
+  }
 }
 
 /** One target that does not answer may itself be down, so an uplink is cut only while none of them answers. */
@@ -74,7 +90,7 @@ function withoutDownHosts(observed: readonly ObservedLink[], into: TraceBuilder)
     );
   return observed.map((link) => {
     const ofEnds = unitedPeriods([link.source, link.target].flatMap((host) => down.get(host) ?? []));
-    return { ...link, cuts: beyondFringes(link.cuts, ofEnds, link.fringeSeconds) };
+    return { ...link, cuts: beyondFringes(link.cuts, ofEnds, link) };
   });
 }
 
@@ -109,10 +125,10 @@ function withDirections(observed: readonly ObservedLink[], { options, log }: Tra
 function directedCuts(link: ObservedLink, opposite: ObservedLink): LinkPeriod[] {
   // A probe needs both directions, so one that fails may mean either, unless the opposite probes succeed.
   const withInherited = (own: ObservedLink, other: ObservedLink): LinkPeriod[] =>
-    unitedPeriods([...own.cuts, ...whileUnprobed(other.cuts, [own])]);
+    unitedPeriods([...own.cuts, ...whileUnprobed(other.cuts, [own]), ...cutsMissedBy(own, other)]);
   const cuts = withInherited(link, opposite);
   const shared = commonPeriods(cuts, withInherited(opposite, link));
-  return unitedPeriods([...shared, ...beyondFringes(cuts, shared, link.fringeSeconds)]);
+  return unitedPeriods([...shared, ...beyondFringes(cuts, shared, link)]);
 }
 
 function recorded(link: ObservedLink, bothWays: boolean): RecordedLink {
@@ -121,7 +137,7 @@ function recorded(link: ObservedLink, bothWays: boolean): RecordedLink {
 }
 
 /** Each direction gets half of the latency, and the loss with which a round trip fails as often as it did. */
-function oneWayOfRoundTrip(link: RecordedLink): RecordedLink {
+function oneWayOfRoundTrip(link: ObservedLink): ObservedLink {
   const lossOf = (loss: number): number => 1 - Math.sqrt(1 - loss);
   const mapped = (levels: readonly LinkLevel[], convert: (value: number) => number): LinkLevel[] =>
     levels.map((level) => ({ ...level, value: convert(level.value) }));

@@ -1,4 +1,4 @@
-import type { Probes } from '../probe-series.js';
+import type { Probes } from '../probes.js';
 
 /** The number of packets in a probe that reports a loss, if nothing shows that number. */
 const ASSUMED_PACKETS = 10;

@@ -1,6 +1,8 @@
+import { median } from '../../../../harness/statistics.js';
 import { periodsWithout } from '../../../../harness/timeline/periods.js';
 import { firstIndex } from '../../first-index.js';
-import type { Probes } from '../probe-series.js';
+import { GAP_INTERVALS, SILENCE_INTERVALS, type Cadence } from '../../observation/cadence.js';
+import type { Probes } from '../probes.js';
 import type { LinkPeriod } from '../recorded-link.js';
 
 /** Consecutive probes of a link. `end` is the index after the last one. */
@@ -13,6 +15,8 @@ export interface Segment {
 export interface ProbedCut extends LinkPeriod {
   readonly fromMin: number;
   readonly toMin: number;
+  /** The longer of the two distances between the probes at its edges. */
+  readonly resolution: number;
 }
 
 /** The probes from one site to another. */
@@ -22,10 +26,8 @@ export interface TimedProbes extends Probes {
   readonly timing: ProbeTiming;
 }
 
-/** A longer distance between two probes means that one is missing. */
-export const SILENCE_INTERVALS = 1.5;
-/** One missing probe is not yet a gap. */
-const GAP_INTERVALS = 2.5;
+/** Fewer lost probes do not show whether waiting for them slows the prober. */
+const LOST_PROBES_MIN = 5;
 /** A probe this soon after another is of the same round, so a change between the two is unlikely. */
 export const ROUND_INTERVALS = 0.1;
 
@@ -35,28 +37,50 @@ export class ProbeTiming {
   readonly gaps: readonly LinkPeriod[];
   /** The gaps, and the periods of single missing probes. */
   readonly silences: readonly LinkPeriod[];
+  private readonly times: Float64Array;
+  private readonly losses: Float64Array;
+  /** The usual distance after a lost probe. A prober that waits for its timeouts is slower while the link is down. */
+  private readonly afterLoss: number;
 
   /**
-   * @param interval the time for which a probe's result holds. Infinity in a log of state changes
+   * @param cadence its interval is Infinity in a log of state changes
    * @param log the period of the whole log
    */
   constructor(
-    private readonly times: Float64Array,
-    readonly interval: number,
+    { times, losses }: Probes,
+    private readonly cadence: Cadence,
     private readonly log: LinkPeriod,
   ) {
+    this.times = times;
+    this.losses = losses;
+    const distances = times.subarray(1).map((time, index) => time - times[index]!);
+    const afterLoss = distances.filter((_, index) => losses[index] === 1);
+    this.afterLoss = afterLoss.length < LOST_PROBES_MIN ? 0 : median(afterLoss);
     this.gaps = this.unprobed(GAP_INTERVALS);
     this.silences = this.unprobed(SILENCE_INTERVALS);
   }
 
   private unprobed(intervalsMin: number): LinkPeriod[] {
-    const { times, interval, log } = this;
-    const periods = times[0]! - log.from > intervalsMin * interval ? [{ from: log.from, to: times[0]! }] : [];
-    for (let index = 0; index < times.length; index++) {
-      const next = times[index + 1] ?? log.to;
-      if (next - times[index]! > intervalsMin * interval) periods.push({ from: times[index]! + interval, to: next });
-    }
+    const { times, cadence, log } = this;
+    const isLate = times[0]! - log.from > intervalsMin * cadence.intervalAt(-1);
+    const periods = isLate ? [{ from: log.from, to: times[0]! }] : [];
+    for (let index = 0; index < times.length; index++)
+      if (this.isLast(index, intervalsMin))
+        periods.push({ from: times[index]! + cadence.holdOf(index), to: times[index + 1] ?? log.to });
     return periods;
+  }
+
+  /** Returns the usual time between the probes around this time. */
+  intervalAt(time: number): number {
+    return this.cadence.intervalAt(Math.max(0, firstIndex(this.times, (other) => other > time) - 1));
+  }
+
+  /** True if some probe in this period was answered. */
+  hasReplyIn({ from, to }: LinkPeriod): boolean {
+    const { times, losses } = this;
+    for (let index = firstIndex(times, (time) => time >= from); times[index]! < to; index++)
+      if (losses[index]! < 1) return true;
+    return false;
   }
 
   isSilentAt(time: number): boolean {
@@ -65,14 +89,20 @@ export class ProbeTiming {
   }
 
   /** True for the last probe before a gap. */
-  isLast(index: number): boolean {
-    const { times, interval, log } = this;
-    return (times[index + 1] ?? log.to) - times[index]! > GAP_INTERVALS * interval;
+  isLast(index: number, intervalsMin: number = GAP_INTERVALS): boolean {
+    const { times, cadence, log } = this;
+    const next = times[index + 1] ?? log.to;
+    const hasWaited = this.losses[index] === 1 && next - times[index]! <= intervalsMin * this.afterLoss;
+    return !hasWaited && cadence.exceeds(index, next, intervalsMin);
   }
 
   periodOf({ begin, end }: Segment): LinkPeriod {
-    const { times, interval, log } = this;
-    return { from: times[begin]!, to: this.isLast(end - 1) ? times[end - 1]! + interval : (times[end] ?? log.to) };
+    const { times, cadence, log } = this;
+    const last = end - 1;
+    return {
+      from: times[begin]!,
+      to: this.isLast(last) ? times[last]! + cadence.holdOf(last) : (times[end] ?? log.to),
+    };
   }
 
   /** Like `periodOf`, without the gaps. */
@@ -81,15 +111,17 @@ export class ProbeTiming {
   }
 
   cutOf({ begin, end }: Segment): ProbedCut {
-    const { times, interval } = this;
+    const { times, cadence } = this;
     const { from, to } = this.periodOf({ begin, end });
-    if (interval === Infinity) return { from, to, fromMin: from, toMin: to };
-    const round = ROUND_INTERVALS * interval;
+    const interval = cadence.intervalAt(begin - 1);
+    if (interval === Infinity) return { from, to, fromMin: from, toMin: to, resolution: 0 };
+    const earliest = Math.max(times[begin - 1] ?? -Infinity, from - interval);
     return {
       from,
       to,
-      fromMin: Math.max(times[begin - 1] ?? -Infinity, from - interval) + round,
-      toMin: times[end - 1]! + round,
+      fromMin: earliest + ROUND_INTERVALS * interval,
+      toMin: times[end - 1]! + ROUND_INTERVALS * cadence.holdOf(end - 1),
+      resolution: Math.max(from - earliest, to - times[end - 1]!),
     };
   }
 }

@@ -11,8 +11,8 @@ export interface ProbedLink extends Pick<RecordedLink, 'losses' | 'latencies' | 
   readonly cuts: readonly ProbedCut[];
   /** The number of lost probes that count towards `usualLoss`. */
   readonly strayLosses: number;
-  /** The time by which random loss and the phase of the probes may extend a cut. */
-  readonly fringeSeconds: number;
+  /** The number of intervals by which random loss and the phase of the probes may extend a cut. */
+  readonly fringeIntervals: number;
 }
 
 /**
@@ -41,7 +41,7 @@ export function probedLinks(links: readonly TimedProbes[], cutAfter: number | un
       usualLoss: usualRate,
       usualLatencyMs: usualMs,
       strayLosses,
-      fringeSeconds: cutAfter === 1 ? 0 : (Math.max(1, noiseRun) + 0.5) * link.timing.interval,
+      fringeIntervals: cutAfter === 1 ? 0 : Math.max(1, noiseRun) + 0.5,
     };
   });
 }

@@ -67,7 +67,7 @@ function scopesByLink(links: readonly TimedProbes[]): Map<TimedProbes, Scope[]> 
  * A link without a probe at that time is no evidence either way.
  */
 function isEventIn({ links, anomalies }: Scope, { link, from, to }: Anomaly & LinkPeriod): boolean {
-  const slack = Math.max((1 - ROUND_INTERVALS) * link.timing.interval, EDGE_TOLERANCE * (to - from));
+  const slack = Math.max((1 - ROUND_INTERVALS) * link.timing.intervalAt(from), EDGE_TOLERANCE * (to - from));
   const first = firstIndex(anomalies, (other) => other.from >= from - slack);
   const end = firstIndex(anomalies, (other) => other.from > from + slack);
   const shared = anomalies.slice(first, end).filter((other) => Math.abs(other.to - to) <= slack);

@@ -8,7 +8,7 @@ import type { FigureTable } from '../figure-table.js';
 import { FigureSection, FigureSummary } from '../figures.js';
 import { pageText } from '../page.js';
 import type { StudyFigure } from '../study-figures/study-figures.js';
-import { studyTables, uniformResults, type StudyRow, type StudyTable } from '../study-tables.js';
+import { studyTables, unobservedText, uniformResults, type StudyRow, type StudyTable } from '../study-tables.js';
 import style from './study-page.css?raw';
 import { Table } from '../table.js';
 
@@ -42,7 +42,7 @@ export function studyPage(study: StudyResults): string {
       <h1>{name}</h1>
       <p class="quiet">
         {seeds} seeds per configuration. Values are means with 95 % confidence intervals, which stay within the possible
-        range. {periodText(rows, trace !== undefined)} {threshold && thresholdText(threshold)}
+        range. {periodText(rows, trace !== undefined)} {threshold && thresholdText(threshold)} {unobservedText(rows)}
       </p>
       <p class="quiet">
         splitbrain {study.version}, build {study.build}. Digest of all runs: <code>{study.digest.slice(0, 16)}</code>

@@ -6,6 +6,8 @@ import type { StudyMetric, StudyThreshold, StudyWarning } from '../../json/study
 import type { Estimates } from '../estimate.js';
 import type { FigureTable } from '../figure-table.js';
 import { isFlawless, shownMetrics } from '../shown-metrics.js';
+import { replicasSuffix, unobservedText } from '../study-tables.js';
+import type { WithPeriod } from '../../text/period-text.js';
 import { DotPlot } from '../plots/dot-plot.js';
 import { captionOf, metricFigure, omissionNote, ROWS_MAX, quantityOf, UNMEASURED_NOTE } from './metric-figure.js';
 import { subjectOf, warningNote, type FigureSubject } from './figure-warnings.js';
@@ -48,15 +50,17 @@ export interface FirstRun extends Configured, ThroughputSeries {
 export interface FigureData {
   readonly seeds: number;
   readonly metrics: readonly StudyMetric[];
-  readonly rows: readonly (Configured & Estimates)[];
+  readonly rows: readonly (Configured & Estimates & WithPeriod)[];
   readonly services: readonly ServiceOfRuns[];
   readonly firstRuns: readonly FirstRun[];
   readonly experiments: readonly FigureTable[];
+  /** The length of the failure trace, if the study has one. */
+  readonly traceLength?: Micros | undefined;
   readonly threshold?: StudyThreshold | undefined;
   readonly warnings?: readonly StudyWarning[];
 }
 
-/** Returns the sentences that every figure on a subject needs: the threshold of its outages, and its warnings. */
+/** Returns the sentences that every figure on a subject needs: its scope, the threshold of its outages, and its warnings. */
 type Remarks = (subject: FigureSubject | undefined) => string;
 
 /** A standalone figure of a study. */
@@ -78,13 +82,14 @@ const UNPLOTTED: readonly string[] = ['counted downtime', 'counted mean time to 
 export function studyFigures(data: FigureData): StudyFigure[] {
   const { seeds, metrics, rows, services, firstRuns, experiments, threshold, warnings = [] } = data;
   const definition = threshold ? ` An outage is a silence of over ${formatLongDuration(threshold.outageAfter)}.` : '';
+  const scope = scopeNote(data);
   const remarks: Remarks = (subject) =>
-    (subject === 'service' ? definition : '') + warningNote(warnings, subject, rows);
+    scope + (subject === 'service' ? definition : '') + warningNote(warnings, subject, rows);
   const note = `Means of ${seeds} seeds, with 95% confidence intervals.`;
   const placements = placementsIn(rows);
   const isSample = placements > 1;
   const sampleNote = isSample
-    ? `Means over ${placements} placements, from ${seeds} weighted runs, with 95% confidence intervals.`
+    ? `Means over ${areExact(rows) ? 'all ' : ''}${placements} placements, from ${seeds} weighted runs, with 95% confidence intervals.`
     : note;
   const figures = [
     ...metrics
@@ -108,7 +113,7 @@ export function studyFigures(data: FigureData): StudyFigure[] {
           metric,
           rows,
           metric.table === 'count'
-            ? countNote(metric, rows)
+            ? countNote(metric, rows) + scope
             : sampleNote + fewerValuesNote(metric, rows, seeds) + remarks(subjectOf(metric)),
         ),
       })),
@@ -120,6 +125,29 @@ export function studyFigures(data: FigureData): StudyFigure[] {
   ];
   const names = fileNamesOf(figures.map(({ name }) => name));
   return figures.flatMap(({ caption, svg }, i) => (svg === null ? [] : [{ name: names[i]!, caption, svg }]));
+}
+
+/** States the period, the unobserved time and the replicas, because a figure may be cited without its report. */
+function scopeNote({ rows, traceLength }: FigureData): string {
+  const lengths =
+    traceLength === undefined ? rows.flatMap(({ period }) => (period ? period.to - period.from : [])) : [traceLength];
+  const range = new Set(
+    [Math.min(...lengths), Math.max(...lengths)].map((length) => formatLongDuration(Math.round(length))),
+  );
+  const labels = labelsOf(rows);
+  const replicated = rows.flatMap((row, index) =>
+    row.replicas === undefined ? [] : labels[index] + replicasSuffix(row),
+  );
+  const sentences = [
+    lengths.length > 0 && `The period is ${[...range].join(' to ')}.`,
+    unobservedText(rows),
+    replicated.length > 0 && `${replicated.join('; ')} of each key.`,
+  ];
+  return sentences.map((sentence) => (sentence === false ? '' : ` ${sentence}`)).join('');
+}
+
+function areExact(rows: FigureData['rows']): boolean {
+  return rows.every(({ isExact }) => isExact === true);
 }
 
 function named(name: string, caption: string, svgs: readonly JSX.Element[]): StudyFigure[] {
@@ -156,6 +184,7 @@ function placementsIn(rows: FigureData['rows']): number {
 function countNote(metric: StudyMetric, rows: FigureData['rows']): string {
   const count = placementsIn(rows);
   if (count === 1) return 'Counted from the trace.';
+  if (areExact(rows)) return 'Exact means of all placements.';
   return `Means of ${count} placements, with 95% confidence intervals.${fewerValuesNote(metric, rows, count)}`;
 }
 

@@ -3,7 +3,16 @@ import { mean, sumOf } from '../../../../harness/statistics.js';
 import type { Estimate } from '../../../../analysis/report/html/estimate.js';
 import type { DirectCount, Replay } from '../fleet/replay.js';
 import type { Measured } from '../measured.js';
-import { estimateOf, exactly, gammaEstimate, mapEstimate, proportionOf, sumOfEstimates } from './intervals.js';
+import { countedFraction, worstCase } from './counted-estimates.js';
+import {
+  estimateOf,
+  exactly,
+  gammaEstimate,
+  mapEstimate,
+  proportionOf,
+  spanning,
+  sumOfEstimates,
+} from './intervals.js';
 import { placementOf, strataOf } from './strata.js';
 import { inMs, type EstimatesByName } from './uptime-estimates.js';
 
@@ -46,9 +55,15 @@ export function countedLossTimes({ placements }: DirectCount): (Micros | null)[]
 }
 
 /** Returns the fraction of all possible placements that lose every copy. */
-export function countedLossFraction({ placements }: DirectCount): Estimate {
-  const lost = placements.filter(({ dataLostAt }) => dataLostAt !== null).length;
-  return placements.length === 1 ? exactly(lost) : proportionOf(lost, placements.length);
+export function countedLossFraction(count: DirectCount): Estimate {
+  return countedFraction(count, ({ dataLostAt }) => dataLostAt !== null);
+}
+
+/** Widens a mean time to data loss down to that of the count in which every unobserved disk is wiped. */
+export function allowingForUnobserved(estimate: Estimate, count: DirectCount): Estimate {
+  if (count.placements.every((placement) => placement.worstCase === undefined)) return estimate;
+  const { low } = meanTimeToLoss(exposureOf(countedLossTimes(worstCase(count)), count.until));
+  return spanning(estimate, { low, high: low });
 }
 
 /** Returns the durability of one configuration with a trace: the counted losses, plus those that the protocol adds. */
@@ -82,12 +97,13 @@ export function durabilityEstimates(replay: Replay, runs: readonly Measured[]): 
   const losses = sumOfEstimates([isCounted ? counted.losses : unseen, ...addedLosses]);
   const fraction = sumOfEstimates([isCounted ? countedLossFraction(count) : exactly(0), ...addedLosses], 1);
   const times = [...(isCounted ? countedLossTimes(count) : []), ...known.map(({ dataLostAt }) => dataLostAt ?? null)];
+  const timeToLoss = {
+    mean: meanTimeToLoss({ atRisk, losses }).mean,
+    low: meanTimeToLoss({ atRisk: atRiskMin, losses }).low,
+    high: meanTimeToLoss({ atRisk: counted.atRisk, losses }).high,
+  };
   return {
-    [MTTDL]: {
-      mean: meanTimeToLoss({ atRisk, losses }).mean,
-      low: meanTimeToLoss({ atRisk: atRiskMin, losses }).low,
-      high: meanTimeToLoss({ atRisk: counted.atRisk, losses }).high,
-    },
+    [MTTDL]: allowingForUnobserved(timeToLoss, count),
     'data loss': mapEstimate(fraction, (value) => 100 * value),
     'time to loss': losses.mean === 0 ? null : timeAmongLosses({ atRisk, losses }, times, until),
   };

@@ -80,6 +80,11 @@ export function sumOfEstimates(terms: readonly Estimate[], max = Infinity): Esti
   return mapEstimate({ mean: sum, low: sum - below, high: sum + above }, (value) => Math.min(max, Math.max(0, value)));
 }
 
+/** Widens the interval of an estimate so that it contains another. */
+export function spanning(estimate: Estimate, { low, high }: Omit<Estimate, 'mean'>): Estimate {
+  return { mean: estimate.mean, low: Math.min(estimate.low, low), high: Math.max(estimate.high, high) };
+}
+
 /** Applies a function that either rises or falls throughout. */
 export function mapEstimate({ mean: middle, low, high }: Estimate, convert: (value: number) => number): Estimate {
   const ends = [convert(low), convert(high)];

@@ -1,25 +1,8 @@
 import { mean, sumOf } from '../../../../harness/statistics.js';
 import type { Estimate } from '../../../../analysis/report/html/estimate.js';
-import { exactly, gammaEstimate, sumOfEstimates } from './intervals.js';
+import { gammaEstimate, sumOfEstimates } from './intervals.js';
 import type { Tally } from './outage-account.js';
 import type { Stratum } from './strata.js';
-
-/**
- * Estimates the mean of a counted quantity over all possible placements, from those that were drawn.
- *
- * @param possible the size of an event that the drawn placements may have missed
- */
-export function countedMean(values: readonly number[], possible: number, max = Infinity): Estimate {
-  const count = values.length;
-  const average = mean(values);
-  if (count === 1) return exactly(average);
-  const variance = sumOf(values, (value) => (value - average) ** 2) / (count - 1) / count;
-  const unseen = values.reduce((most, value) => Math.max(most, value), possible) / count;
-  const { low, high } = gammaEstimate({ mean: average, variance, unseen });
-  // Even if every drawn placement has the same value, a few others may have none.
-  const missed = gammaEstimate({ mean: 0, variance: 0, unseen: average / count }).high;
-  return { mean: average, low: Math.max(0, Math.min(low, average - missed)), high: Math.min(max, high) };
-}
 
 export interface SumLimits {
   /** The size of an event that the runs of a stratum with faults may have missed, unless they had a larger one. */

@@ -1,14 +1,15 @@
 import { DEFAULT_TIMEOUT } from '../../../../engine/clients/client-phase.js';
 import { US_PER_MS, type Micros } from '../../../../engine/time.js';
 import type { Estimate } from '../../../../analysis/report/html/estimate.js';
-import type { DirectCount, PlacementCount, QuorumCount, Replay } from '../fleet/replay.js';
+import type { DirectCount, Replay } from '../fleet/replay.js';
 import type { Measured } from '../measured.js';
 import { plannedEnd } from '../service-metrics.js';
 import { contradictsElections, electionError, runNeedingMoreNodes } from './count-doubts.js';
+import { countedDowntime, countedMean, countedOutages, unobservedTime, type CountOf } from './counted-estimates.js';
 import { exactly, mapEstimate, sumOfEstimates, weightedEstimate } from './intervals.js';
 import type { OutageAccount, Tally } from './outage-account.js';
 import { strataOf, weightsOf } from './strata.js';
-import { countedMean, stratifiedSum } from './stratified-sum.js';
+import { stratifiedSum } from './stratified-sum.js';
 
 /*
  * Downtime is the time without a quorum, counted over all placements, plus the time that the protocol adds, simulated on a
@@ -25,7 +26,7 @@ const UNSEEN_LEADER_PROBABILITY = 0.05;
 /** The service of a whole configuration, or of one slice of it. */
 interface Scope {
   readonly accountOf: (run: Measured) => OutageAccount | undefined;
-  readonly countOf: (placement: PlacementCount) => QuorumCount;
+  readonly countOf: CountOf;
 }
 
 const WHOLE: Scope = { accountOf: ({ account }) => account, countOf: (placement) => placement };
@@ -35,23 +36,6 @@ export function usesCount(replay: Replay, runs: readonly Measured[]): boolean {
   const isRefuted =
     runs.some(({ servesWithoutQuorum }) => servesWithoutQuorum === true) || contradictsElections(replay, runs);
   return replay.isCounted && !isRefuted;
-}
-
-/** The interval also covers the time with those sets of survivors whose service the test of the quorums left in doubt. */
-export function countedDowntime({ placements, possibleLoss, until }: DirectCount, countOf = WHOLE.countOf): Estimate {
-  const counts = placements.map(countOf);
-  const meanOf = (timeOf: (count: QuorumCount) => Micros): Estimate =>
-    countedMean(counts.map(timeOf), possibleLoss, until);
-  return {
-    mean: meanOf(({ downtime }) => downtime).mean,
-    low: meanOf(({ downtime, mayBeUp }) => Math.max(0, downtime - mayBeUp)).low,
-    high: meanOf(({ downtime, mayBeDown }) => Math.min(until, downtime + mayBeDown)).high,
-  };
-}
-
-export function countedOutages({ placements, possibleLoss }: DirectCount, countOf = WHOLE.countOf): Estimate {
-  const outages = placements.map((placement) => countOf(placement).outages);
-  return countedMean(outages, Number(possibleLoss > 0));
 }
 
 /**
@@ -67,7 +51,8 @@ function silenceEstimate(replay: Replay, runs: readonly Measured[]): Estimate | 
   const longest = samples.reduce((most, { value }) => Math.max(most, value), possibleLoss);
   const added = runs.reduce((most, { account }) => Math.max(most, account?.added.largest ?? 0), UNSEEN_OUTAGE);
   const estimate = weightedEstimate(samples, Math.min(until, longest + added));
-  return estimate && inMs(estimate);
+  // Nothing may have been served in the unobserved time.
+  return estimate && inMs({ ...estimate, high: Math.min(until, estimate.high + unobservedTime(replay.count)) });
 }
 
 /** Converts a time that is lost to the percentage of the trace that is left. */
@@ -115,7 +100,7 @@ function estimatesIn(scope: Scope, replay: Replay, all: readonly Measured[]): Es
     countedDowntime(count, scope.countOf),
     electionError(count.placements.map(scope.countOf), runs),
   ];
-  const counted = hasCount ? sumOfEstimates(countedTerms, until) : exactly(0);
+  const counted = hasCount ? sumOfEstimates(countedTerms, until) : { mean: 0, low: 0, high: unobservedTime(count) };
   const ofScope = all.map((run) => ({ seed: run.seed, account: scope.accountOf(run) }));
   // Without a model that holds, service may stop whenever a member is down, in the placements that no run has.
   const lacksModel = hasCount ? runNeedingMoreNodes(replay, ofScope) !== undefined : count.placements.length > 1;
@@ -167,9 +152,8 @@ function lossWeightOf(runs: readonly Measured[]): number {
   return runs.reduce((most, { skipLimits }) => Math.max(most, skipLimits?.lossWeightMax ?? 1), 1);
 }
 
-function degradedTime({ placements, until }: DirectCount): Estimate {
-  const times = placements.map(({ degraded }) => degraded);
-  return countedMean(times, 0, until);
+function degradedTime(count: DirectCount): Estimate {
+  return countedMean(count, ({ degraded }) => degraded, 0, count.until);
 }
 
 /** Adds one event to a tally, or takes time away from its events. */

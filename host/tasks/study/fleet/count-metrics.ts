@@ -1,8 +1,14 @@
 import type { Estimate } from '../../../../analysis/report/html/estimate.js';
-import { countedLossFraction, countedLossTimes, meanTimeToLossOf, MTTDL } from '../estimator/durability-estimates.js';
-import { estimateOf, exactly, mapEstimate, proportionOf } from '../estimator/intervals.js';
-import { countedMean } from '../estimator/stratified-sum.js';
-import { countedDowntime, countedOutages, inMs, percentageLeft } from '../estimator/uptime-estimates.js';
+import { countedDowntime, countedFraction, countedMean, countedOutages } from '../estimator/counted-estimates.js';
+import {
+  allowingForUnobserved,
+  countedLossFraction,
+  countedLossTimes,
+  meanTimeToLossOf,
+  MTTDL,
+} from '../estimator/durability-estimates.js';
+import { estimateOf, exactly, mapEstimate } from '../estimator/intervals.js';
+import { inMs, percentageLeft } from '../estimator/uptime-estimates.js';
 import type { Study } from '../plan.js';
 import { wipesDisks, type ListedMetric } from '../service-metrics.js';
 import type { DirectCount } from './replay.js';
@@ -35,10 +41,7 @@ const QUORUM: readonly CountMetric[] = [
     name: 'counted affected',
     says: 'percentage of placements that ever lose their quorum',
     unit: '%',
-    estimate: ({ placements }) => {
-      const affected = placements.filter(({ outages }) => outages > 0).length;
-      return asPercentage(placements.length === 1 ? exactly(affected) : proportionOf(affected, placements.length));
-    },
+    estimate: (count) => asPercentage(countedFraction(count, ({ outages }) => outages > 0)),
   },
 ];
 
@@ -46,11 +49,7 @@ const REPLACEMENTS: CountMetric = {
   name: 'counted replacements',
   says: 'number of members replaced',
   unit: '',
-  estimate: ({ placements }) =>
-    countedMean(
-      placements.map(({ replacements }) => replacements),
-      1,
-    ),
+  estimate: (count) => countedMean(count, ({ replacements }) => replacements, 1),
 };
 
 const DURABILITY: readonly CountMetric[] = [
@@ -67,7 +66,7 @@ const DURABILITY: readonly CountMetric[] = [
     valuesIn: (count) => lossTimesOf(count).length,
     estimate: (count) => {
       const time = estimateOf(lossTimesOf(count), count.until);
-      return time && inMs(count.placements.length === 1 ? exactly(time.mean) : time);
+      return time && inMs(count.isExact ? exactly(time.mean) : time);
     },
   },
   {
@@ -75,7 +74,10 @@ const DURABILITY: readonly CountMetric[] = [
     says: 'mean time until every copy is lost, which no protocol can exceed, in ms',
     unit: 'ms',
     comesLast: true,
-    estimate: (count) => meanTimeToLossOf(countedLossTimes(count), count.until),
+    estimate: (count) => {
+      const time = meanTimeToLossOf(countedLossTimes(count), count.until);
+      return time && allowingForUnobserved(time, count);
+    },
   },
 ];
 

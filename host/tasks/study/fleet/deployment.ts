@@ -1,10 +1,9 @@
 import { definedFields } from '../../../../base/maps.js';
 import { UsageError } from '../../../../base/errors.js';
-import { seededStream } from '../../../../engine/random/single-draw.js';
 import { seconds, US_PER_SECOND } from '../../../../engine/time.js';
 import { fleetOf, type Fleet, type FleetMachine } from '../../../../analysis/failure-logs/fleet/fleet.js';
-import { MachinePicker } from '../../../../analysis/failure-logs/fleet/machine-picker.js';
-import { FleetMembership, type Member } from '../../../../analysis/failure-logs/fleet/membership.js';
+import type { Member } from '../../../../analysis/failure-logs/fleet/membership.js';
+import { hasTurnover, peakSize } from '../../../../analysis/failure-logs/fleet/turnover.js';
 import type { FailureRecord } from '../../../../analysis/failure-logs/record.js';
 import {
   DEFAULT_COUNT,
@@ -13,6 +12,7 @@ import {
   type Relive,
 } from '../../../../analysis/failure-logs/trace-scenario.js';
 import { grouped, many } from '../../../../analysis/report/text/layout.js';
+import { everyPlacement, placedMembers, type Population } from './draw-placements.js';
 import { Geography } from './geography.js';
 import { inNameOrder, inOrder, orderCount } from './site-order.js';
 import type { StudyInputs } from './study-inputs.js';
@@ -38,8 +38,10 @@ export interface Deployment {
   readonly remarks: readonly string[];
   /** The number of placements to count. */
   readonly placements: number;
+  /** True if the placements are all that are possible, each once. */
+  readonly isExhaustive?: boolean;
   /**
-   * The way in which the fixed sites of a log of links change places. With `names`, each seed gives them other nodes, which
+   * The way in which fixed sites of a log of links, or the machines of an exhaustive placement, change places. With `names`, each seed gives them other nodes, which
    * the count need not know. With `positions`, each order of the sites is a placement.
    */
   readonly varies: 'nothing' | 'names' | 'positions';
@@ -53,25 +55,25 @@ export interface Deployment {
  */
 export async function deploymentOf(
   plan: FleetPlan,
-  inputs: StudyInputs,
+  inputs: Pick<StudyInputs, 'record' | 'latencies' | 'notes'>,
   variation: 'names' | 'positions',
 ): Promise<Deployment> {
   const { trace, placement } = plan;
   const table = latencyTableOf(plan);
   if (trace.file === undefined && table !== undefined) return deploymentWithoutFailures(plan, table, inputs);
-  const { policy = 'most-failures', over = trace.zone } = placement ?? {};
+  const { policy, over = trace.zone } = placement ?? {};
   const record = inNameOrder(await inputs.record(trace));
   const domains = policy === 'spread' ? (await inputs.record({ ...trace, zone: over })).zones : undefined;
   const options = replayOptions(trace);
   const fleet = fleetOf(record, options);
   const nodes = nodeCountOf(options, fleet);
-  const fixed = policy === 'most-failures' ? fixedMachines(record, fleet, options, plan) : undefined;
+  const fixed = hasFixedMachines(plan, fleet, nodes) ? fixedMachines(record, fleet, options, plan) : undefined;
   checkFleet(plan, fleet, nodes);
   for (const note of unusedReplayOptions(record, options)) inputs.notes.add(note);
   const replacement = replacementOf(plan);
   const groupSize = Math.min(nodes, plan.groupSize ?? nodes);
   const candidates = fixed === undefined || replacement !== undefined ? fleet.machines : fixed.machines;
-  const varies = hasFreeSites(plan, fleet, nodes) ? variation : 'nothing';
+  const population = { plan, fleet, nodes, groupSize, domains };
   return {
     plan,
     fleet,
@@ -82,32 +84,60 @@ export async function deploymentOf(
     geography: table && new Geography(table, await inputs.latencies(table), candidates),
     description: describePlacement(plan, fleet, nodes, domains),
     remarks: fixed?.remarks ?? [],
-    placements: Math.max(placementCount(plan), varies === 'positions' ? orderCount(nodes) : 1),
-    varies,
-    membersOf(number) {
-      const picker = new MachinePicker(fleet.machines, domains, seededStream(String(number), 'placement', ''));
-      const initial = fixed?.machines ?? picker.place(nodes, groupSize);
-      const ordered = varies === 'positions' ? inOrder(initial, number) : initial;
-      return new FleetMembership(fleet, ordered, picker).follow(replacement);
-    },
+    ...(fixed === undefined
+      ? drawnPlacements(population, variation)
+      : fixedPlacements(population, fixed.machines, variation)),
   };
 }
 
-function nodeCountOf({ nodes, count }: Relive, { machines }: Fleet): number {
-  return nodes?.length ?? count ?? Math.min(DEFAULT_COUNT, machines.length);
+type Placements = Pick<Deployment, 'placements' | 'isExhaustive' | 'varies' | 'membersOf'>;
+
+function drawnPlacements(population: Population, variation: 'names' | 'positions'): Placements {
+  const all = everyPlacement(population, variation === 'positions');
+  return {
+    placements: all?.length ?? placementCount(population.plan),
+    isExhaustive: all !== undefined,
+    varies:
+      all !== undefined && variation === 'names' && population.plan.geography?.nodes === undefined
+        ? 'names'
+        : 'nothing',
+    membersOf: (number) => placedMembers(population, number, all?.[number - 1]),
+  };
 }
 
-/** True for the fixed sites of a log of links, unless the study lists the site of each node. */
-function hasFreeSites({ trace, placement }: FleetPlan, { links }: Fleet, nodes: number): boolean {
-  const isFixed = (placement?.policy ?? 'most-failures') === 'most-failures';
-  return links !== undefined && isFixed && !Array.isArray(trace.nodes) && nodes > 1;
+/** The sites of a log of links change places, unless the study lists the site of each node. */
+function fixedPlacements(
+  population: Population,
+  machines: readonly FleetMachine[],
+  variation: 'names' | 'positions',
+): Placements {
+  const { plan, fleet, nodes } = population;
+  const hasFreeSites = fleet.links !== undefined && !Array.isArray(plan.trace.nodes) && nodes > 1;
+  const varies = hasFreeSites ? variation : 'nothing';
+  const withSpares = replacementOf(plan) === undefined ? 1 : placementCount(plan);
+  return {
+    placements: Math.max(withSpares, varies === 'positions' ? orderCount(nodes) : 1),
+    varies,
+    membersOf: (number) =>
+      placedMembers(population, number, varies === 'positions' ? inOrder(machines, number) : machines),
+  };
+}
+
+function nodeCountOf({ nodes, count }: Relive, fleet: Fleet): number {
+  return nodes?.length ?? count ?? Math.max(1, Math.min(DEFAULT_COUNT, peakSize(fleet)));
+}
+
+/** True if the study lists its machines, asks for the worst, or needs all of them and states no placement. */
+function hasFixedMachines({ trace, placement }: FleetPlan, { machines }: Fleet, nodes: number): boolean {
+  if (placement !== undefined) return placement.policy === 'most-failures';
+  return Array.isArray(trace.nodes) || nodes >= machines.length;
 }
 
 /** Puts a machine that never fails at each of the nodes' sites. */
 async function deploymentWithoutFailures(
   plan: FleetPlan,
   geography: LatencyTablePlan,
-  inputs: StudyInputs,
+  inputs: Pick<StudyInputs, 'latencies'>,
 ): Promise<Deployment> {
   const latencies = await inputs.latencies(geography);
   const sites = geography.nodes ?? latencies.places;
@@ -136,7 +166,7 @@ async function deploymentWithoutFailures(
     geography: new Geography(geography, latencies, machines),
     description: 'machines that never fail, each named after its site',
     remarks: [],
-    placements: placementCount(plan),
+    placements: 1,
     varies: 'nothing',
     membersOf: () => members,
   };
@@ -191,16 +221,19 @@ function checkFleet(plan: FleetPlan, { machines }: Fleet, nodes: number): void {
 }
 
 function describePlacement(
-  { trace, placement }: FleetPlan,
-  { machines }: Fleet,
+  plan: FleetPlan,
+  fleet: Fleet,
   nodes: number,
   domains: ReadonlyMap<string, string> | undefined,
 ): string {
+  const { trace, placement } = plan;
+  const { machines } = fleet;
   const all = `${grouped(machines.length)} machines`;
+  const present = hasTurnover(fleet) ? ', each from its first observation to its last' : '';
   if (Array.isArray(trace.nodes)) return 'the listed machines';
   if (domains !== undefined)
-    return `spread over ${many(new Set(domains.values()).size, 'value')} of ${placement?.over ?? trace.zone}, among ${all}`;
-  if (placement?.policy === 'random') return `random, among ${all}`;
+    return `spread over ${many(new Set(domains.values()).size, 'value')} of ${placement?.over ?? trace.zone}, among ${all}${present}`;
+  if (!hasFixedMachines(plan, fleet, nodes)) return `random, among ${all}${present}`;
   if (nodes === machines.length) return 'all machines of the trace';
-  return `most-failures, those of ${all} that failed most often (for a typical group, set \`placement: random\`)`;
+  return `most-failures, those of ${all} that failed most often`;
 }

@@ -5,6 +5,7 @@ import { countGroup, visitPeriods, type GroupCount } from '../../../../analysis/
 import { expectedLosses, type ExpectedLoss } from '../../../../analysis/failure-logs/fleet/expected-losses.js';
 import { linksOfMembers, MemberCuts } from '../../../../analysis/failure-logs/fleet/member-cuts.js';
 import { outagesOf, type Member } from '../../../../analysis/failure-logs/fleet/membership.js';
+import { worstCaseOf } from '../../../../analysis/failure-logs/fleet/worst-case.js';
 import { partitionPeriods } from '../../../../analysis/failure-logs/links/count-partitions.js';
 import { linksAmong } from '../../../../analysis/failure-logs/links/link-faults.js';
 import { periodCount } from '../../../../analysis/failure-logs/links/replay-links.js';
@@ -50,7 +51,10 @@ export async function countPlacements(
         lossLengths.set(length, (lossLengths.get(length) ?? 0) + (probability * share) / groups / total);
       }
     }
-    const done = placements.push(summarize(deployment, members, sets, counts));
+    const done = placements.push({
+      ...summarize(deployment, members, sets, counts),
+      ...countWorstCase(deployment, members, sets),
+    });
     if (done % PLACEMENTS_PER_TURN !== 0) continue;
     progress({ stage: 'study', done, total, text: `${done} of ${total} placements counted` });
     await setImmediate();
@@ -60,11 +64,25 @@ export async function countPlacements(
   return {
     until: deployment.fleet.until,
     placements,
+    isExact: placements.length === total && (total === 1 || deployment.isExhaustive === true),
+    resolution: deployment.fleet.resolution ?? 0,
     lossLengths,
     possibleLoss: possible,
     longestPartialCut: Math.min(longestCut, longestPartialPartitionOf(deployment)),
     groupSize: deployment.groupSize,
   };
+}
+
+function countWorstCase(
+  deployment: Deployment,
+  members: readonly Member[],
+  sets: readonly QuorumRule[],
+): Pick<PlacementCount, 'worstCase'> {
+  const worst = worstCaseOf(deployment.fleet, members);
+  if (worst === undefined) return {};
+  const changed = { ...deployment, fleet: worst.fleet };
+  const count = summarize(changed, worst.members, sets, countSets(changed, worst.members, sets));
+  return { worstCase: { ...count, unobserved: worst.unobserved } };
 }
 
 /**

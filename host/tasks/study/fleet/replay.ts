@@ -21,7 +21,10 @@ export interface QuorumCount {
   readonly mayBeUp: Micros;
 }
 
-/** The count for one placement. With several groups, it has their mean, and their first loss of data. */
+/**
+ * The count for one placement, if nothing fails while it is unobserved. With several groups, it has their mean, and their first
+ * loss of data.
+ */
 export interface PlacementCount extends QuorumCount {
   /** Present if there are several groups. */
   readonly groups?: readonly QuorumCount[];
@@ -36,12 +39,18 @@ export interface PlacementCount extends QuorumCount {
   /** The number of outages of its members, and of periods of trouble on their links. */
   readonly faults: number;
   readonly replacements: number;
+  /** The count if everything is down while it is unobserved, and the time in which anything is. Absent if there is none. */
+  readonly worstCase?: PlacementCount & { readonly unobserved: Micros };
 }
 
 /** The direct count of one configuration. */
 export interface DirectCount {
   readonly until: Micros;
   readonly placements: readonly PlacementCount[];
+  /** True if every possible placement was counted once, so that their mean has no sampling error. */
+  readonly isExact: boolean;
+  /** See `Fleet.resolution`. */
+  readonly resolution: Micros;
   /** The mean number of losses of the quorum per placement, by their length in three digits. */
   readonly lossLengths: ReadonlyMap<Micros, number>;
   /** The length of the longest loss that the machines' outages could cause if they coincided. */
@@ -92,6 +101,8 @@ export interface Replay {
   readonly count: DirectCount;
   /** False if the quorums are unknown. `count` then assumes a majority, and only guides the sampling. */
   readonly isCounted: boolean;
+  /** The number of replicas of each key, if a group has more nodes than that. */
+  readonly replicas?: number;
   /** True if the latencies between the nodes depend on the seed. */
   readonly variesLatencies?: boolean;
   /** The result of testing the quorums, for each size of replica set. */

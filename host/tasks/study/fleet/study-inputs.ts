@@ -50,9 +50,9 @@ export class StudyInputs {
   }
 
   async latencies(geography: LatencyTablePlan): Promise<Latencies> {
-    const { file, roundTrip = false } = geography;
+    const { file } = geography;
     const path = resolve(this.studyFile, '..', file);
-    const reader = new LatencyReader(shown(path), { ...readOptions(geography as ReadFlags), roundTrip });
+    const reader = new LatencyReader(shown(path), readOptions(geography as ReadFlags));
     for await (const piece of this.latencyFiles.open(path)) reader.take(piece);
     const latencies = reader.finish();
     const { readings = [], remarks = [] } = latencies;

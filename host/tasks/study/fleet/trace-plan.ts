@@ -139,7 +139,7 @@ const geographySchema = z.strictObject({
 /** The keys of a study that describe its fleet. `set` can sweep each of their fields. */
 export const fleetSchema = z.strictObject({
   trace: traceSchema.describe('A failure trace, which is replayed on each of the protocols'),
-  placement: placementSchema.optional().describe('How the machines of a group are chosen'),
+  placement: placementSchema.optional().describe('How the machines of a group are chosen; default: at random'),
   replacement: replacementSchema.optional().describe('When a member that is down is replaced by a spare'),
   geography: geographySchema.optional().describe('The sites of the nodes and the clients'),
   clients: scenarioFields.optional().describe('Changes to the load that all protocols get'),
@@ -229,10 +229,9 @@ export function replacementOf({ replacement }: FleetPlan): ReplacementPolicy | u
     : { after: replacement.after, copy: replacement.copy };
 }
 
-/** Returns the number of placements to count. It is 1 if neither the members nor any spares are drawn. */
-export function placementCount(fleet: FleetPlan): number {
-  const { policy = 'most-failures', count = PLACEMENTS_DEFAULT } = fleet.placement ?? {};
-  return policy === 'most-failures' && replacementOf(fleet) === undefined ? 1 : count;
+/** Returns the number of placements to count, if the members or their spares are drawn. */
+export function placementCount({ placement }: FleetPlan): number {
+  return placement?.count ?? PLACEMENTS_DEFAULT;
 }
 
 /** A study of geography needs no failures. Its `trace` may then give only a number of nodes and a length. */

@@ -32,7 +32,7 @@ import { StudyInputs } from './study-inputs.js';
 import { findingsNote } from './survivors/findings-text.js';
 import type { QuorumRule } from './survivors/quorum-table.js';
 import { QuorumTester, type Tested } from './survivors/quorum-tester.js';
-import { placementCount, replacementOf, type FleetPlan, type TracePlan } from './trace-plan.js';
+import { replacementOf, type TracePlan } from './trace-plan.js';
 import { unusedKeys } from './unused-keys.js';
 
 const FILES_MAX = 20_000;
@@ -57,13 +57,6 @@ export async function writeTraceScenarios(
   folder: string,
   task: Task,
 ): Promise<TraceScenarios> {
-  const drawn = tracePlans.filter(({ fleet }) => hasFilePerSeed(fleet)).length * seeds;
-  if (drawn > FILES_MAX)
-    throw new UsageError(
-      'study',
-      `the study simulates ${drawn} placements, but the limit is ${FILES_MAX}`,
-      'lower `seeds`, and raise placement.count instead',
-    );
   const inputs = new StudyInputs(studyFile);
   const writer = new ScenarioWriter(studyFile, join(folder, 'scenarios'), tracePlans);
   const deployments = new Map<string, Promise<Deployment>>();
@@ -80,18 +73,33 @@ export async function writeTraceScenarios(
     const tested = await prepare('names');
     prepared.push(tested.deployment.varies === 'names' && namesMatter(tested) ? await prepare('positions') : tested);
   }
+  const drawn = prepared.filter(({ deployment }) => hasFilePerSeed(deployment)).length * seeds;
+  if (drawn > FILES_MAX)
+    throw new UsageError(
+      'study',
+      `the study simulates ${drawn} placements, but the limit is ${FILES_MAX}`,
+      'lower `seeds`, and raise placement.count instead',
+    );
   const counts = new Map<string, Promise<DirectCount>>();
   const replays: Replay[] = [];
   for (const configuration of prepared) {
     const { plan, deployment, traits, findings } = configuration;
     const quorums = traits?.quorums ?? [];
-    const key = JSON.stringify([plan.fleet, deployment.varies, quorums]);
+    const key = JSON.stringify([plan.fleet, deployment.varies, deployment.placements, quorums]);
     const count = await getOrInsert(counts, key, () => countPlacements(deployment, quorums, task));
     const runs = await planRuns(configuration, choosePlacements(count.placements, seeds), writer, task);
     const isCounted = traits?.whyNotCounted === null;
     const movesNodes = deployment.placements > 1 || deployment.varies !== 'nothing';
     const variesLatencies = movesNodes && (deployment.geography ?? deployment.fleet.links) !== undefined;
-    replays.push({ runs, settings: plan.runSettings, count, isCounted, variesLatencies, findings });
+    replays.push({
+      runs,
+      settings: plan.runSettings,
+      count,
+      isCounted,
+      variesLatencies,
+      findings,
+      ...replicasOf(configuration),
+    });
   }
   const examples = prepared.map(({ deployment }, i) => ({
     name: configurationText(configurations[i]!),
@@ -102,8 +110,15 @@ export async function writeTraceScenarios(
   return { replays, ...describeTrace(examples, inputs, notes) };
 }
 
-function hasFilePerSeed(fleet: FleetPlan): boolean {
-  return placementCount(fleet) > 1 || fleet.geography?.leader !== undefined;
+function replicasOf({ traits }: Prepared): Pick<Replay, 'replicas'> {
+  const sizes = new Set(traits?.quorums.map(({ positions }) => positions.length));
+  const [replicas] = sizes;
+  const isKnown = traits?.placesKeys === true && traits.whyNotCounted === null && sizes.size === 1;
+  return isKnown && replicas !== undefined ? { replicas } : {};
+}
+
+function hasFilePerSeed({ plan, placements }: Deployment): boolean {
+  return placements > 1 || plan.geography?.leader !== undefined;
 }
 
 /** @param placements the number of each seed's placement */
@@ -114,8 +129,7 @@ async function planRuns(
   task: Task,
 ): Promise<PlannedRun[]> {
   const { plan, deployment, traits } = prepared;
-  if (deployment.placements === 1 && !hasFilePerSeed(plan.fleet))
-    return runsOfFixedMembers(prepared, placements.length, writer);
+  if (!hasFilePerSeed(deployment)) return runsOfFixedMembers(prepared, placements.length, writer);
   const placesLeader = plan.fleet.geography?.leader !== undefined && traits?.hasLeader === true;
   const runs: PlannedRun[] = [];
   for (const placement of placements) {
@@ -175,7 +189,9 @@ function notesOn(prepared: Tested): string[] {
   const whyNotCounted = traits?.whyNotCounted ?? null;
   const notes = [
     deployment.geography?.note ?? false,
-    deployment.varies !== 'nothing' && 'the seeds vary which site gets which node, unless trace.nodes lists the sites',
+    deployment.varies !== 'nothing' &&
+      deployment.fleet.links !== undefined &&
+      'the seeds vary which site gets which node, unless trace.nodes lists the sites',
     whyNotCounted !== null &&
       `${name} has no direct count, because ${whyNotCounted}; its uptime rests on the runs alone`,
     whyNotCounted === null &&

@@ -37,7 +37,8 @@ export class QuorumTester {
     const findings: QuorumFindings[] = [];
     for (const [size, sets] of groupBy(traits.quorums, ({ positions }) => positions.length)) {
       const times = await survivorTimes(deployment, sets, this.task.signal);
-      if (![...times.keys()].some((survivors) => survivors.includes('0'))) continue;
+      // If the members only ever fail together, there is nothing to test.
+      if (![...times.keys()].some((survivors) => survivors.includes('0') && survivors.includes('1'))) continue;
       const result = await this.testSize(prepared, sets[0]!, times);
       if (result instanceof Error) {
         const whyNotCounted = `the test of its quorums failed (${result.message})`;

@@ -24,6 +24,8 @@ export interface HistoryCheck {
   readonly isOwnFunction?: boolean;
   /** False with `requireInput: false`. */
   readonly isRequired: boolean;
+  /** False with `sessions: false`, which lets each attempt of an update take effect. */
+  readonly hasSessions: boolean;
   /** The requests that the check ignores. */
   readonly leaveOut: readonly string[];
   /** The arguments that do not affect any reply. */
@@ -139,7 +141,7 @@ export interface HistoryCheckKind<Schema extends z.ZodType = z.ZodType> {
   create(
     settings: z.output<Schema>,
     given?: ReadonlySet<string>,
-  ): Omit<HistoryCheck, 'isRequired' | 'leaveOut' | 'ignoreArgs'>;
+  ): Omit<HistoryCheck, 'isRequired' | 'hasSessions' | 'leaveOut' | 'ignoreArgs'>;
 }
 
 /** The fields that every form of `check` has. */
@@ -152,6 +154,12 @@ export const commonFields = {
     .array(name)
     .optional()
     .describe('Arguments that the check does not read, and on which no reply depends, such as a session token'),
+  sessions: z
+    .boolean()
+    .optional()
+    .describe(
+      'If false, the system does not recognize retries, so a resent update is a further operation with an unknown outcome. Default: true',
+    ),
   requireInput: z
     .boolean()
     .optional()

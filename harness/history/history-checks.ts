@@ -34,9 +34,11 @@ export function historyCheckOf({ check, givenState }: HasCheck): HistoryCheck | 
   // Each scenario has its own object for both.
   const key = givenState ?? check;
   if (!parsed.has(key)) {
-    const { leaveOut = [], ignoreArgs = [], requireInput = true } = check;
+    const { leaveOut = [], ignoreArgs = [], requireInput = true, sessions = true } = check;
     const created = kindOf(check).create(check, givenState && valuesIn(givenState));
-    parsed.set(key, { ...created, leaveOut, ignoreArgs, isRequired: requireInput });
+    // The online checker does not see the attempts of an operation.
+    const watch = sessions ? {} : { watch: () => undefined };
+    parsed.set(key, { ...created, ...watch, leaveOut, ignoreArgs, isRequired: requireInput, hasSessions: sessions });
   }
   return parsed.get(key);
 }

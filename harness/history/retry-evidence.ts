@@ -28,7 +28,8 @@ export function withRetryEvidence(judgement: Judgement, check: HistoryCheck, res
   const [breach, ...others] = judgement.breaches;
   const retries = result.activity?.retries ?? [];
   const { model } = check;
-  if (judgement.kind !== 'linearizability' || breach === undefined || model === undefined || retries.length === 0)
+  const mayBeDueToRetries = check.hasSessions && retries.length > 0;
+  if (judgement.kind !== 'linearizability' || breach === undefined || model === undefined || !mayBeDueToRetries)
     return judgement;
   const end = timeOfViolation(breach, result.history) ?? Infinity;
   const { key, explanation } = breach.evidence;
@@ -36,7 +37,10 @@ export function withRetryEvidence(judgement: Judgement, check: HistoryCheck, res
     (event) => event.time <= end && (key === undefined || canonical(event.key ?? null) === canonical(key)),
   );
   const verdictWith = (repeated: readonly RetriedUpdate[]): Judgement['verdict'] =>
-    linearizable(withRepetitions(history, repeated), model, { evidence: false, budget: { steps: STEPS_MAX } }).verdict;
+    linearizable(renumbered(withRepetitions(history, repeated)), model, {
+      evidence: false,
+      budget: { steps: STEPS_MAX },
+    }).verdict;
   const updates = retriedUpdates(operationsOf(history).filter(check.isUpdate), retries, end);
   if (updates.length === 0 || verdictWith([]) !== 'violation') return judgement;
   const single = updates.slice(-SUSPECTS_MAX).findLast((update) => verdictWith([update]) === 'ok');
@@ -46,6 +50,28 @@ export function withRetryEvidence(judgement: Judgement, check: HistoryCheck, res
   return withAssumptions({ ...judgement, breaches: [{ ...breach, evidence }, ...others] }, [
     { says: says.map((line) => `  ${line}`) },
   ]);
+}
+
+/**
+ * Checks a run's history with a further operation for each resent update, as a system without sessions sees it. The evidence of
+ * a violation refers to the events of the run.
+ */
+export function judgeWithResends(
+  check: HistoryCheck,
+  { history, activity }: RunResult,
+  judge: (history: History) => Judgement | null,
+): Judgement | null {
+  const updates = operationsOf(checkedPart(check, history)).filter(check.isUpdate);
+  const events = withRepetitions(history, retriedUpdates(updates, activity?.retries ?? [], Infinity));
+  const judgement = judge(renumbered(events));
+  if (judgement === null) return null;
+  const recorded = (index: number): number => events[index]!.index;
+  const breaches = judgement.breaches.map(({ at, evidence, ...breach }) => ({
+    ...breach,
+    at: at === undefined ? at : recorded(at),
+    evidence: { ...evidence, operations: [...new Set(evidence.operations.map(recorded))] },
+  }));
+  return { ...judgement, breaches };
 }
 
 /** Pairs the retries up to `end` with their updates. */
@@ -60,12 +86,15 @@ function retriedUpdates(updates: readonly Operation[], retries: readonly Retry[]
 /** Invokes each update once more, in a process of its own that never completes. Either attempt may be the further one. */
 function withRepetitions(history: History, repeated: readonly RetriedUpdate[]): History {
   let lastProcess = history.reduce((most, { process }) => Math.max(most, Number(process)), 0);
-  const byInvocation = groupBy(repeated, ({ operation }) => operation.call);
-  const events = history.flatMap((event, position) => {
-    const copies = (byInvocation.get(position) ?? []).map(() => ({ ...event, process: ++lastProcess }));
-    return [event, ...copies];
+  const byStart = groupBy(repeated, ({ process, startedAt }) => `${process} ${startedAt}`);
+  return history.flatMap((event) => {
+    const retries = (event.type === 'invoke' && byStart.get(`${event.process} ${event.time}`)) || [];
+    return [event, ...retries.map(() => ({ ...event, process: ++lastProcess }))];
   });
-  return events.map((event, index) => ({ ...event, index }));
+}
+
+function renumbered(history: History): History {
+  return history.map((event, index) => ({ ...event, index }));
 }
 
 /** @param single the retry that explains the violation alone, if one does */

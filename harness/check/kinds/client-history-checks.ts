@@ -1,4 +1,4 @@
-import type { Breach } from '../../../checkers/index.js';
+import type { Breach, Judgement } from '../../../checkers/index.js';
 import { extended } from '../../../base/objects.js';
 import { isHistoryKept } from '../../../engine/config.js';
 import type { History, Violation } from '../../../engine/index.js';
@@ -7,7 +7,7 @@ import type { Check, CheckResult, Corruptions, FinishedRun } from '../check.js';
 import { historyCorruptions, withHistory } from '../corruptions.js';
 import { checkedPart, type HistoryCheck } from '../../history/history-check.js';
 import { historyCheckOf } from '../../history/history-checks.js';
-import { withRetryEvidence } from '../../history/retry-evidence.js';
+import { judgeWithResends, withRetryEvidence } from '../../history/retry-evidence.js';
 import { withOrigin } from '../origin.js';
 import { checkRunHistory, timeOfViolation } from '../../history/run-history.js';
 import { whyGivenUp, whyHistoryUnchecked } from '../undecided.js';
@@ -29,7 +29,12 @@ export function clientHistoryChecks(scenario: Scenario): Check[] {
 }
 
 function judge(check: HistoryCheck, { scenario, result, evidence, needsQuietPeriod }: FinishedRun): CheckResult {
-  const checked = checkRunHistory(check, result.history, result, evidence, needsQuietPeriod);
+  const judged = (history: History): Judgement | null =>
+    checkRunHistory(check, history, result, evidence, needsQuietPeriod);
+  const asRecorded = judged(result.history);
+  // Operations with unknown outcomes only add ways to pass, and make the check much slower.
+  const needsResends = !check.hasSessions && asRecorded?.verdict === 'violation';
+  const checked = needsResends ? judgeWithResends(check, result, judged) : asRecorded;
   const judgement = evidence && checked !== null ? withRetryEvidence(checked, check, result) : checked;
   const violations = (judgement?.breaches ?? []).map((breach) => asViolation(breach, result.history));
   const reason = whyHistoryUnchecked(judgement, result.history);

@@ -90,10 +90,13 @@ export async function probeProtocol(
 export async function inspectConfiguration(
   job: Extract<Job, { kind: 'protocol-traits' | 'part-names' }>,
   load: LoadScenario,
+  host: HostServices,
 ): Promise<ProtocolTraits | string[]> {
   const { target, settings } = job;
-  if (job.kind === 'protocol-traits')
-    return traitsOf(withSettings((await load(target, job.source)) as Scenario, settings), job.replacesMembers);
+  if (job.kind === 'protocol-traits') {
+    const scenario = withSettings((await load(target, job.source)) as Scenario, settings);
+    return inMacrotask(() => traitsOf(scenario, job.replacesMembers, host));
+  }
   const loaded = await load(target);
   return loaded.kind === 'experiment' ? [] : Object.keys(withSettings(loaded, settings).parts ?? {});
 }

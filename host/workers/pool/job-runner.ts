@@ -116,7 +116,7 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
       return (await import('../jobs/measure-job.js')).probeProtocol(job, load, host);
     case 'protocol-traits':
     case 'part-names':
-      return (await import('../jobs/measure-job.js')).inspectConfiguration(job, load);
+      return (await import('../jobs/measure-job.js')).inspectConfiguration(job, load, host);
     case 'replayed-service':
       return (await import('../jobs/replayed-service-job.js')).executeReplayedService(job, load, host);
     case 'program-files':

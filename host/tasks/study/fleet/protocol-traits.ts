@@ -1,7 +1,9 @@
 import { whyNotReplaceable } from '../../../../engine/faults/operator.js';
+import type { HostServices } from '../../../../engine/index.js';
 import { LEADING_ROLES, serviceQuorums } from '../../../../engine/membership/service-quorums.js';
 import type { Scenario } from '../../../../harness/schema/scenario.js';
 import { ReplicaSets } from '../../../../harness/timeline/replica-sets.js';
+import { ignoresSessions } from './ignores-sessions.js';
 import type { QuorumRule } from './survivors/quorum-table.js';
 
 /** The facts about a protocol that planning a study needs. A worker finds them, because only workers load users' code. */
@@ -18,10 +20,12 @@ export interface ProtocolTraits {
   /** True if the protocol has the option `refillsWipedFollowers`. */
   readonly canRefill: boolean;
   readonly hasLeader: boolean;
+  /** True if the replies are checked, and the protocol cannot recognize the clients' retries. */
+  readonly lacksSessions: boolean;
 }
 
 /** @param replacesMembers true if the study replaces members that are down */
-export function traitsOf(scenario: Scenario, replacesMembers: boolean): ProtocolTraits {
+export function traitsOf(scenario: Scenario, replacesMembers: boolean, host: HostServices): ProtocolTraits {
   const { protocol } = scenario;
   const { faultModel } = protocol;
   const options: Record<string, unknown> = { ...(protocol.options as object), ...scenario.options };
@@ -48,5 +52,6 @@ export function traitsOf(scenario: Scenario, replacesMembers: boolean): Protocol
     hasVoters: Array.isArray(options['voters']),
     canRefill: typeof options['refillsWipedFollowers'] === 'boolean',
     hasLeader: protocol.roles?.some((role) => LEADING_ROLES.includes(role)) === true,
+    lacksSessions: scenario.check !== undefined && !('sessions' in scenario.check) && ignoresSessions(scenario, host),
   };
 }

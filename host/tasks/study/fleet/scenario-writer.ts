@@ -124,20 +124,22 @@ export class ScenarioWriter {
       ...plan.protocol.options,
     };
     return {
-      ...this.headerOf(plan),
+      ...this.headerOf(plan, traits),
       ...(Object.keys(options).length > 0 && { options }),
       ...placedScenario(deployment, members),
       ...(asksNearest(prepared) && { clients: { ...clientsOf(deployment), target: 'nearest' } }),
     };
   }
 
-  private headerOf(plan: TracePlan): object {
+  private headerOf(plan: TracePlan, traits?: ProtocolTraits): object {
     const { protocol, options, check: written } = plan.protocol;
     const moved = (file: string): string => relativePath(this.folder, resolve(this.studyFile, '..', file));
     const check = written && { ...written, ...movedFilesOfCheck(written, moved) };
-    const own = isCode(protocol)
-      ? { protocol: moved(protocol), check }
-      : { protocol, check: check ?? usualCheck(protocol) };
+    const usual = check ?? (isCode(protocol) ? undefined : usualCheck(protocol));
+    const own = {
+      protocol: isCode(protocol) ? moved(protocol) : protocol,
+      check: usual && { ...usual, ...(traits?.lacksSessions === true && { sessions: false }) },
+    };
     const files = plan.fleet.trace.file?.map((file) => basename(file));
     const summary = files ? `Replays the failures in ${files.join(', ')}.` : 'Measures latencies without failures.';
     return { name: `trace/${this.names.get(labelOf(plan))}`, ...own, options, summary };
@@ -163,7 +165,7 @@ function labelOf({ protocol, fleetSettings }: TracePlan): string {
 }
 
 /** Returns the check of the guarantee that a built-in protocol gives, such as linearizability. */
-function usualCheck(protocol: string): unknown {
+function usualCheck(protocol: string): object | undefined {
   const usual = `${protocolNamed(protocol).name}/happy-path`;
   const scenario = catalogue.find(({ name }) => name === usual);
   return scenario?.kind === 'scenario' ? scenario.input.check : undefined;

@@ -199,6 +199,8 @@ function notesOn(prepared: Tested): string[] {
       `${name} places keys, so its quorum and uptime are means over the keys`,
     ...quorumNotes(name, traits?.quorums[0]),
     ...findings.map((found) => findingsNote(name, found)),
+    traits?.lacksSessions === true &&
+      `${name} does not read the clients' sessions, so its check takes a resent write for a further operation`,
     addsRefill(prepared) &&
       `${name} runs with refillsWipedFollowers: true, without which a wiped follower stays empty until the next election`,
     asksNearest(prepared) &&

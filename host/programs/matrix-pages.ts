@@ -7,6 +7,7 @@ import { mapInParallel, runTask, type TaskOptions } from '../tasks/task.js';
 import { namePart, writeRepro } from '../tasks/campaign/repro-files.js';
 import { joinPath } from '../../base/node/native-paths.js';
 import { ignoreInterrupted } from '../workers/pool/interruption.js';
+import { secretMask } from '../workers/secret-settings.js';
 
 /**
  * Writes the matrix of a campaign to `pairs.html`, and the run of each cell to the folder `pairs-runs`. A run can take
@@ -24,7 +25,8 @@ export async function writeMatrixPages(file: string, report: MatrixReport, optio
     );
   const { dir, name } = parse(file);
   const links = new Map<MatrixCell, string>();
-  const write = (): void => writeAtomically(file, [matrixPage(report, matrix, links)]);
+  const mask = secretMask(matrix.cells.find(({ worst }) => worst)?.worst?.repro.settings);
+  const write = (): void => writeAtomically(file, [mask(matrixPage(report, matrix, links))]);
   write();
   const cells = matrix.cells.filter(({ worst }) => worst).sort((a, b) => worstFirst(a.worst!, b.worst!));
   await runTask(options, {}, (task) =>

@@ -1,6 +1,5 @@
 import { legible } from '../../checkers/report/legible.js';
 import { UsageError } from '../../base/errors.js';
-import { withEntities } from '../../analysis/report/entities.js';
 import { shellWord } from '../../analysis/report/shell-words.js';
 
 /** The environment variable that holds the password of a pool's Redis. */
@@ -87,15 +86,16 @@ export function withoutPasswords(message: string, words: readonly string[] = [])
   return spellings.reduce((text, one) => text.replace(asWord(one), MASK), message);
 }
 
-/** Output may show a value as a normalized path or in a shell command, and either of these as JSON or in markup. */
+/** Output may show a value as a normalized path or in a shell command, and either of these as JSON. */
 export function spellingsOf(value: string | undefined): string[] {
   if (value === undefined) return [];
   const plain = [value, legible(value), value.replace(/\/+/g, '/'), shellWord(value).replace(/^\$?['"]|['"]$/g, '')];
-  const written = plain.flatMap((one) => [JSON.stringify(one).slice(1, -1), one]);
-  return [...new Set([...written.map(withEntities), ...written])];
+  return [...new Set(plain.flatMap((one) => [JSON.stringify(one).slice(1, -1), one]))];
 }
 
-/** Matches a string literally, even if a line was wrapped inside it. */
+/** Matches a string, even if a line was wrapped inside it, or its punctuation was escaped for JSON or HTML. */
 export function patternOf(text: string): string {
-  return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&').replace(/\s+/g, '\\s+');
+  const escapedForms = String.raw`\\{0,3}&#?\w+;|\\{1,2}u00[\da-f]{2}`;
+  const punctuation = (mark: string): string => `(?:\\\\{0,3}\\${mark}|${escapedForms})`;
+  return text.replace(/\s+|[!-/:-@[-`{-~]/g, (found) => (found.trim() === '' ? '\\s+' : punctuation(found)));
 }

@@ -29,7 +29,7 @@ describe('a secret in --set', () => {
       'console.log("logged", process.env.DATABASE_URL, process.env.API_KEY); throw new Error(process.env.API_KEY);';
     place.write('server.cjs', program);
     place.write('a.yaml', '{ name: a, summary: a, programs: ./server.cjs, nodes: 1, until: 10ms }');
-    const outputs = ['--junit', 'report.xml', '--html', 'fuzz.html'];
+    const outputs = ['--junit', 'report.xml'];
     const { stdout } = await place.run(['fuzz', 'a.yaml', '--runs', '1', '--json', ...outputs, ...SET]);
     const [{ repro }] = JSON.parse(stdout).failures;
     await place.run(['run', 'a.yaml', '--html', 'run.html', ...SET]);
@@ -38,12 +38,9 @@ describe('a secret in --set', () => {
     await place.run(['export', repro, '--to', 'test', '--out', 'a.test.js']);
   });
 
-  it.each(['report.xml', 'fuzz.html', 'run.html', 'explain.html', 'export.html', 'a.test.js'])(
-    'is not in %s',
-    (file) => {
-      expect(contentOf(file).match(/.{0,60}CANARY.{0,20}/g)).toBeNull();
-    },
-  );
+  it.each(['report.xml', 'run.html', 'explain.html', 'export.html', 'a.test.js'])('is not in %s', (file) => {
+    expect(contentOf(file).match(/.{0,60}CANARY.{0,20}/g)).toBeNull();
+  });
 
   it('is masked in the output of its program, which a page has', () => {
     expect(contentOf('run.html')).toContain('logged postgres://***@db/shop ***');

@@ -337,11 +337,6 @@ const accepted: readonly Case[] = [
   { title: 'a sum of times', change: 'ms(10)', into: 'ms(10) + ms(node.options.retryMs) / 2' },
   { title: 'a request reference stored in the state', change: 'settle(node);', into: 'settle(node);' },
   {
-    title: 'an invariant in the older two-call form',
-    change: 'invariant({\n      name',
-    into: 'invariant<Bank>()({\n      name',
-  },
-  {
     title: 'a standalone invariant',
     change: 'const source = {',
     into: `import { type Invariant, type NodeView } from '../../engine/index.js';

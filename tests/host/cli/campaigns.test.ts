@@ -81,8 +81,11 @@ describe('a resumed campaign', () => {
 
     const file = place.path('other/toy-ts-until-100ms.campaign');
     const kept = readFileSync(file, 'utf8');
-    writeFileSync(file, kept.replace(/"version":"[^"]*"/, '"version":"0.0.9"'));
-    expect(await refusal('--set until=100ms')).toMatch(/was written by splitbrain 0\.0\.9, but this is /);
+    writeFileSync(
+      file,
+      kept.replace(/"version":"[^"]*","runtimeVersion":\d+/, '"version":"9.0.0","runtimeVersion":99'),
+    );
+    expect(await refusal('--set until=100ms')).toMatch(/was written by splitbrain 9\.0\.0, whose rules differ /);
     writeFileSync(file, kept.replace('"runs":5', '"runs":"many"'));
     expect(await refusal('--set until=100ms')).toMatch(/\.campaign: tally\.runs: .*"many"/);
     writeFileSync(file, kept.slice(0, 100));

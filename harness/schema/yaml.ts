@@ -1,4 +1,4 @@
-import { upgradedScenario, versionSelectorsIn } from '../stored/readers.js';
+import { ignoredSelectorsText, upgradedScenario, versionSelectorsIn } from '../stored/readers.js';
 import { isRecord, type UnknownRecord } from '../../base/objects.js';
 import { UsageError, type AnyProtocol } from '../../engine/index.js';
 import { SERIES_PATH } from './load-problems.js';
@@ -70,10 +70,7 @@ export function readYamlWith(text: string, file: string, sources: ProtocolSource
     throw located([{ path: [], message }]);
   }
   const selectors = versionSelectorsIn(written);
-  if (selectors.length > 0)
-    sources.warn?.(
-      `${file}: ignoring ${selectors.join(' and ')}: a release has one set of rules, so seeds may give other runs`,
-    );
+  if (selectors.length > 0) sources.warn?.(ignoredSelectorsText(file, selectors));
   const content = upgradedScenario(written);
   try {
     inlineSeries(content, file, sources);

@@ -24,6 +24,11 @@ export function versionSelectorsIn(scenario: unknown): string[] {
   return SELECTORS.filter((path) => valueAt(path) !== undefined);
 }
 
+/** Returns the warning about a file whose selectors of a version are ignored. */
+export function ignoredSelectorsText(file: string, selectors: readonly string[]): string {
+  return `${file}: ignoring ${selectors.join(' and ')}: a release has one set of rules, so seeds may give other runs`;
+}
+
 export const SELECTOR_UPGRADE_STEP =
   'a release has one set of rules, so remove this setting; to repeat a seed of an earlier release, install that release';
 
@@ -34,6 +39,17 @@ export function upgradedScenario(content: UnknownRecord): UnknownRecord {
   const withoutSelectors = isRecord(swarm) ? { ...scenario, swarm: without(swarm, ['planner']) } : scenario;
   const hasEarlierMeanings = typeof runtimeVersion === 'number' && runtimeVersion < PRESENT_MEANINGS_SINCE;
   return respelled(withoutSelectors, hasEarlierMeanings);
+}
+
+/** Converts the content of a study, and returns the selectors of a version that its `set` had. */
+export function upgradedStudy(content: unknown): { readonly content: unknown; readonly selectors: readonly string[] } {
+  if (!isRecord(content) || !isRecord(content['set'])) return { content, selectors: [] };
+  const written = content['set'];
+  const set = mapValues(without(written, SELECTORS), (values, path) => {
+    const upgraded = (value: unknown): unknown => upgradedSettings({ [path]: value })[path];
+    return Array.isArray(values) ? values.map(upgraded) : upgraded(values);
+  });
+  return { content: { ...content, set }, selectors: SELECTORS.filter((path) => path in written) };
 }
 
 /** Converts the content of a repro, or the run in an exported test. */

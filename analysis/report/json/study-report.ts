@@ -68,6 +68,7 @@ const serviceWarning = z.object({
     ),
   message: z.string(),
   configurations: strings,
+  isUnexpected: z.literal(true).optional().describe('With violation: it was not expected, so the exit status is 1'),
   ofRun: z.string().optional().describe("With run-warning, the kind of the runs' warning, such as queue"),
   reproduce: z.string().optional().describe('The command that repeats a run with the violation or the warning'),
 });

@@ -70,8 +70,9 @@ Example, published.yaml:
     });
 }
 
-function statusOf({ interrupted, experiments, failures }: StudyResult): ExitCode {
+function statusOf({ interrupted, experiments, failures, warnings }: StudyResult): ExitCode {
   if (interrupted) return EXIT.interrupted;
+  if (warnings.some((warning) => 'isUnexpected' in warning)) return EXIT.violation;
   const causes = new Set(failures.map(({ cause }) => cause));
   if (causes.has('runaway') || experiments.some(({ rows }) => rows.some(({ holds }) => !holds))) return EXIT.violation;
   if (causes.has('internal')) return EXIT.internal;

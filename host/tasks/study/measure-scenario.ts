@@ -1,3 +1,4 @@
+import { isWipe } from '../../../engine/faults/fault.js';
 import { definedFields } from '../../../base/maps.js';
 import type { HostServices, Micros, Observer } from '../../../engine/index.js';
 import { summaryOf, type Scenario, type ScenarioRun } from '../../../harness/index.js';
@@ -100,6 +101,7 @@ function measureOnce(scenario: Scenario, options: MeasureOptions, host: HostServ
   const measurements = {
     verdict: run.verdict,
     ...(run.violations[0] && { violated: run.violations[0].property }),
+    ...(isUnexpected(run, context) && { isUnexpected: true as const }),
     ...warningsOf(run),
     digest: run.result.digest,
     values: { ...measure(totals, hasHistory ? timeline : null), ...measureParts(run, simulatedPeriod, host) },
@@ -174,4 +176,9 @@ function decidedByCount(limits: SkipLimits, context: RunContext | undefined): Sk
   const undecidedTime = totalLength(undecidedPeriods);
   const presumedDownTime = limits.presumedDownTime + limits.undecidedTime - undecidedTime;
   return { ...limits, undecidedPeriods, undecidedTime, presumedDownTime };
+}
+
+/** A trace can wipe more disks than any protocol survives. The study then measures that loss. */
+function isUnexpected({ verdict, expected, result }: ScenarioRun, context: RunContext | undefined): boolean {
+  return verdict === 'violation' && !expected && !(context !== undefined && result.struckFaults.some(isWipe));
 }

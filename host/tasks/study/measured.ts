@@ -17,6 +17,8 @@ export interface Measurements {
   readonly verdict: RunReport['verdict'];
   /** The property of a scenario's first violation. */
   readonly violated?: string;
+  /** Set if the scenario does not expect that violation, and no wiped disk of a trace explains it. */
+  readonly isUnexpected?: true;
   /** The first warning of each kind. Absent if there is none. */
   readonly warnings?: readonly Pick<Warning, 'kind' | 'message'>[];
   /** Values by metric name; null if a metric could not be measured. Empty for an experiment. */

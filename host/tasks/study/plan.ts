@@ -8,6 +8,7 @@ import { LocatedDocument } from '../../../harness/schema/located-document.js';
 import { parseWith, type Problem } from '../../../harness/fields/problems.js';
 import { eventPattern, type EventPattern } from '../../../harness/schema/property-schema.js';
 import { duration } from '../../../harness/fields/schema-parts.js';
+import { ignoredSelectorsText, upgradedStudy } from '../../../harness/stored/readers.js';
 import type { OutageThresholds } from '../../../harness/timeline/fault-free-thresholds.js';
 import { commandLine } from '../../../analysis/report/reproduce.js';
 import { grouped } from '../../../analysis/report/text/layout.js';
@@ -164,7 +165,7 @@ const SEEDS_DEFAULT = 20;
 const RUNS_MAX = 1_000_000;
 
 /** @throws UsageError with the file, line and column of every problem */
-export function readStudy(text: string, file: string): Study {
+export function readStudy(text: string, file: string, warn?: (text: string) => void): Study {
   const document = new LocatedDocument(text);
   const fail = (
     places: readonly { readonly line: number; readonly column: number; readonly message: string }[],
@@ -175,7 +176,9 @@ export function readStudy(text: string, file: string): Study {
     );
   };
   if (document.errors.length > 0) fail(document.errors);
-  const parsed = parseWith(studySchema, document.content);
+  const { content, selectors } = upgradedStudy(document.content);
+  if (selectors.length > 0) warn?.(ignoredSelectorsText(file, selectors));
+  const parsed = parseWith(studySchema, content);
   if ('problems' in parsed) return fail(parsed.problems.map((problem) => document.located(problem)));
   const { name, experiments = [], set = {}, seeds = SEEDS_DEFAULT } = parsed.data;
   const { metrics = [], timeUntil = {}, warnAboutLoad = true, include = [] } = parsed.data;

@@ -98,7 +98,7 @@ export function runStudy(file: string, options: StudyOptions = {}): Promise<Stud
   return runTask(options, { out: rules.string }, async (task) => {
     checkArgument('file', file, rules.string);
     const text = readText(file);
-    const planned = readStudy(text, shown(file));
+    const planned = readStudy(text, shown(file), (warning) => task.log(`splitbrain: warning: ${warning}`));
     const out = options.out ?? file.replace(/\.\w+$/, '');
     const folder = out === file ? `${file}-results` : out;
     checkFolder(folder);

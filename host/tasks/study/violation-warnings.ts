@@ -22,6 +22,7 @@ export function violationWarnings(study: Study, measured: readonly Measured[]): 
         kind: 'violation',
         message: `${found}. This command repeats seed ${first.seed} of ${nameOf(first)}${caveat}:`,
         configurations,
+        ...(runs.some(({ isUnexpected }) => isUnexpected) && { isUnexpected: true as const }),
         reproduce: commandOfRun(study, first.configuration, first.seed),
       };
     },

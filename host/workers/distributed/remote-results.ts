@@ -109,6 +109,7 @@ const RESULTS: Readonly<Record<RemoteJob['kind'], z.ZodType>> = {
       .optional(),
     skippedTime: number.optional(),
     violated: text.optional(),
+    isUnexpected: z.literal(true).optional(),
     cutShortAt: number.optional(),
     isUnchecked: z.boolean().optional(),
     timings: z

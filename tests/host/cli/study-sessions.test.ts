@@ -26,8 +26,8 @@ const read = (node: any, { ref }: any) => node.reply(ref, 0);
 export const stale = { ...abd, invariants: [], onRequest: { ...abd.onRequest, read } };`,
   );
   place.write('x.yaml', `name: x\n${PAUSES}\nprotocols: [{ protocol: stale.ts, ${CHECK} }]`);
-  const { stdout } = await place.run(['study', 'x.yaml', '--json']);
-  expect(JSON.parse(stdout).scenarios).toMatchObject([{ violations: 2 }]);
+  const { status, stdout } = await place.run(['study', 'x.yaml', '--json']);
+  expect([status, JSON.parse(stdout).scenarios]).toMatchObject([1, [{ violations: 2 }]]);
   expect(place.output('scenarios/stale-ts.yaml')).toContain('sessions: false');
 });
 

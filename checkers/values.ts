@@ -1,5 +1,6 @@
 import { isRecord } from '../base/objects.js';
 import type { Value } from '../engine/history.js';
+import { isGroupKey } from './history/group-key.js';
 import { hexOf } from './history/plain-values.js';
 import { legible } from './report/legible.js';
 
@@ -82,7 +83,12 @@ const SHOWN_CHARS_MAX = 60;
  * escaped.
  */
 export function showValue(value: unknown): string {
-  const text = typeof value === 'string' && /^[\w.:-]+$/.test(value) ? value : canonical(value);
+  if (isGroupKey(value)) return `${value.key === undefined ? '' : showValue(value.key)}@${value['#group']}`;
+  return showText(typeof value === 'string' && /^[\w.:-]+$/.test(value) ? value : canonical(value));
+}
+
+/** Like `showValue`, for a value that is already formatted. */
+export function showText(text: string): string {
   return shorten(legible(text), SHOWN_CHARS_MAX);
 }
 

@@ -31,6 +31,12 @@ export interface HistoryEvent {
   readonly error?: string;
   /** The node that received or answered the request, if known. */
   readonly node?: string;
+  /**
+   * In a run with several independent groups of nodes: the first node of the group that got the request.
+   *
+   * @internal
+   */
+  readonly group?: string;
   /** In the `invoke` entries of a run: all arguments of the request, as the node got them. */
   readonly args?: Plain;
   /** In the completions of a run: the value with which the node replied, if it did. `undefined` is recorded as null. */

@@ -26,6 +26,7 @@ import { measureElementStaleness } from './collections/stale-elements.js';
 import type { LongestOrder } from './sequential/sequential-search.js';
 import { measureStaleness, type Staleness } from './registers/staleness.js';
 import { historyForMachine } from '../models/history-for.js';
+import { withFewestStates } from '../models/ignoring-order.js';
 import { withRealOperations } from '../models/own-steps.js';
 
 /** The verdict for one consistency level. */
@@ -105,7 +106,11 @@ export interface ConsistencyResult extends Spent {
  * ```
  */
 export function consistency(history: History, model: AnyModel, options: ConsistencyOptions = {}): ConsistencyResult {
-  return withRealOperations(model, (watched) => checkLevels(historyForMachine(model, history), watched, options));
+  const viewed = historyForMachine(model, history);
+  model.audit?.(viewed);
+  const checkWith = (watched: AnyModel, limits: ConsistencyOptions): ConsistencyResult =>
+    checkLevels(viewed, watched, limits);
+  return withRealOperations(model, (watched) => withFewestStates(watched, viewed.length, options, checkWith));
 }
 
 function checkLevels(history: History, model: AnyModel, options: ConsistencyOptions): ConsistencyResult {

@@ -2,6 +2,7 @@ import { isObject, isRecord, type UnknownRecord } from '../../base/objects.js';
 import type { History, HistoryEvent, ProcessId, Value } from '../../engine/history.js';
 import type { Plain } from '../../engine/protocol/shape.js';
 import { isValueRecord, sameValue } from '../values.js';
+import { isGroupKey, keyWithinGroup, withGroupKey } from './group-key.js';
 import { asValue, mapParts } from './plain-values.js';
 import type { RequestSignature, Signature } from './signature.js';
 import { ViewDoubts, type Doubt } from './view-doubts.js';
@@ -56,7 +57,8 @@ export class HistoryView {
   /** Converts the next event of a history. */
   see(event: HistoryEvent): HistoryEvent {
     if (event.process === 'nemesis') return event;
-    const converted = this.convert(event, this.open.get(event.process));
+    const read = this.convert(event, this.open.get(event.process));
+    const converted = this.signature.separatesGroups === true ? withGroupKey(read) : read;
     if (event.type === 'invoke') this.open.set(event.process, converted);
     const process = this.successors.get(event.process);
     if (converted.type === 'info' && event.type !== 'info') this.successors.set(event.process, this.nextProcess++);
@@ -160,9 +162,11 @@ export function argumentsOf(args: Plain, key: Value | undefined, value: Value): 
 }
 
 function withoutKey(event: HistoryEvent): HistoryEvent {
-  const { key, ...rest } = event;
+  const { key, ...others } = event;
+  // A history file has the group only in the key.
+  const rest = isGroupKey(key) ? { ...others, key: { '#group': key['#group'] } } : others;
   if (event.type !== 'invoke') return event.reply === undefined ? rest : withResult(rest, event.reply as Value);
-  const args = argumentsOf(event.args, key, event.value);
+  const args = argumentsOf(event.args, keyWithinGroup(key), event.value);
   const isEmpty = hasFields(args) && Object.keys(args).length === 0;
   return { ...rest, value: isEmpty ? null : (args as Value), ...(event.args !== undefined && { args }) };
 }

@@ -31,6 +31,8 @@ export interface Signature {
   of(request: string): RequestSignature | undefined;
   /** The names of the requests, for messages. */
   readonly names: readonly string[];
+  /** True if each independent group of nodes has objects of its own, which the keys must then tell apart. */
+  readonly separatesGroups?: boolean;
 }
 
 export const READ: RequestSignature = { takes: 'nothing', replies: 'result' };

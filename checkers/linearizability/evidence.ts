@@ -1,5 +1,5 @@
 import type { Operation } from '../history/operation.js';
-import { describe, type AnyModel } from '../models/model.js';
+import { describe, identityOfState, type AnyModel } from '../models/model.js';
 import { stepwise } from '../models/steps.js';
 import { canonical, showValue } from '../values.js';
 import { MemoryBudget, MemoryShare, type BudgetMeter } from '../budget.js';
@@ -123,14 +123,15 @@ function longestOrders(
   const tablesBytes = operations.length * PROBLEM_BYTES_PER_OPERATION;
   if (meter.take(operations.length, tablesBytes) !== undefined) return [];
   const memory = new MemoryShare(meter.memory);
+  const problem = problemOf(model, operations, cut);
   const byState = new Map<string, PartialOrder>();
   const noteStuck = (at: number, order: () => PartialOrder): void => {
     if (at !== cut) return;
     const found = order();
-    const state = canonical(found.state);
+    const state = identityOfState(problem.model, found.state);
     if ((byState.get(state)?.operations.length ?? -1) < found.operations.length) byState.set(state, found);
   };
-  const search = new LinearizationSearch(problemOf(model, operations, cut), memory, noteStuck, lookAhead);
+  const search = new LinearizationSearch(problem, memory, noteStuck, lookAhead);
   search.run(meter.left);
   meter.spend(search.steps);
   memory.release();

@@ -3,6 +3,7 @@ import { merged } from '../history/merged.js';
 import { operationsFrom, operationsOf, pairingOf, type Operation } from '../history/operation.js';
 import { assertKnownOperations, counts, type AnyModel } from '../models/model.js';
 import { historyForMachine } from '../models/history-for.js';
+import { withFewestStates } from '../models/ignoring-order.js';
 import { withRealOperations } from '../models/own-steps.js';
 import { registerMonitor } from '../monitors/register.js';
 import { BudgetMeter, DEFAULT_BUDGET, type Budget, type Exhausted } from '../budget.js';
@@ -64,8 +65,13 @@ export interface CheckOptions {
  */
 export function linearizable(history: History, model: AnyModel, options: CheckOptions = {}): LinearizabilityResult {
   const viewed = historyForMachine(model, history);
+  model.audit?.(viewed);
   const confirmed = options.order && confirmOrder(viewed, model, options.order);
-  return confirmed ?? withRealOperations(model, (watched) => checkKeys(viewed, watched, options));
+  if (confirmed !== undefined) return confirmed;
+  const checkWith = (watched: AnyModel, limits: CheckOptions): LinearizabilityResult =>
+    checkKeys(viewed, watched, limits);
+  const given = { ...options, evidence: options.evidence === true };
+  return withRealOperations(model, (watched) => withFewestStates(watched, viewed.length, given, checkWith));
 }
 
 function checkKeys(history: History, model: AnyModel, options: CheckOptions): LinearizabilityResult {

@@ -8,6 +8,12 @@ import { canonical } from '../values.js';
 export interface OnlineOptions {
   /** The maximum number of configurations to try for one key at one event, and of states in each. Defaults to 2,000. */
   readonly configurationsMax?: number;
+  /**
+   * The maximum length of a state's identity. Each step copies its state, so one that keeps growing takes quadratic time.
+   *
+   * @internal
+   */
+  readonly stateCharsMax?: number;
 }
 
 /**
@@ -33,7 +39,8 @@ export class OnlineLinearizability {
   private readonly byKey: OnlineByKey;
 
   constructor(model: AnyModel, options: OnlineOptions = {}) {
-    this.byKey = new OnlineByKey((key) => new OnlineObject(model, key, options.configurationsMax ?? 2_000));
+    const { configurationsMax = 2_000, stateCharsMax = Infinity } = options;
+    this.byKey = new OnlineByKey((key) => new OnlineObject(model, key, configurationsMax, stateCharsMax));
   }
 
   /**
@@ -99,6 +106,7 @@ class OnlineObject implements OnlineKeyCheck {
     private readonly model: AnyModel,
     key: Value | undefined,
     private readonly configurationsMax: number,
+    private readonly stateCharsMax: number,
   ) {
     this.accepts = model.monitors?.find((monitor) => monitor.online !== undefined)?.online!();
     const base = this.setOf([model.init(key)]);
@@ -142,10 +150,17 @@ class OnlineObject implements OnlineKeyCheck {
       if (isRead && happened) for (const found of this.readEarlier(pending, configuration)) keep(done, found);
     }
     this.goPast(pending, work, done);
+    this.giveUpIfLarge(done);
     if (this.gaveUp) return 'gave-up';
     this.configurations = new Map();
     for (const configuration of done.values()) keep(this.configurations, this.settled(configuration));
     return done.size === 0 ? 'violation' : 'ok';
+  }
+
+  private giveUpIfLarge(configurations: ReadonlyMap<string, Configuration>): void {
+    if (this.stateCharsMax === Infinity) return;
+    const identities = [...configurations.values()].flatMap(({ states }) => [...states.keys()]);
+    if (identities.some((identity) => String(identity).length > this.stateCharsMax)) this.giveUp();
   }
 
   /** Searches the updates from the end, because indeterminate ones accumulate at the start. */

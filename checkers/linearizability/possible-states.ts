@@ -1,7 +1,6 @@
 import type { Operation } from '../history/operation.js';
-import type { AnyModel } from '../models/model.js';
+import { identityOfState, type AnyModel } from '../models/model.js';
 import { after } from '../models/steps.js';
-import { canonical } from '../values.js';
 
 /** The limit on the number of configurations times the number of operations. */
 const WORK_MAX = 50_000;
@@ -24,10 +23,13 @@ export function possibleStates(model: AnyModel, operations: readonly Operation[]
     for (const next of left.filter(({ call }) => call < firstReturn)) {
       const states = after(model, state, next);
       if ((next === checked && states.length > 0) || configurations.size * operations.length > WORK_MAX) return [];
-      if (next === checked) found.set(canonical(state), state);
+      if (next === checked) found.set(identityOfState(model, state), state);
       const rest = left.filter((one) => one !== next);
       for (const one of states)
-        configurations.set(`${rest.map(({ id }) => id).join()} ${canonical(one)}`, { left: rest, state: one });
+        configurations.set(`${rest.map(({ id }) => id).join()} ${identityOfState(model, one)}`, {
+          left: rest,
+          state: one,
+        });
     }
   }
   return [...found.values()];

@@ -1,7 +1,7 @@
 import type { Operation } from '../history/operation.js';
 import { isPure, type AnyModel } from '../models/model.js';
 import { omittableOperations } from '../models/omittable.js';
-import { stepsOf, stepwise } from '../models/steps.js';
+import { dataText, stepsOf, stepwise } from '../models/steps.js';
 import { ValueMap } from '../value-map.js';
 import { interchangeableUpdates } from './interchangeable.js';
 import { PairTable } from './pair-table.js';
@@ -65,7 +65,7 @@ export function problemOf(model: AnyModel, operations: readonly Operation[], cut
     possible = operations.filter((operation) => !mustHappen(operation));
   }
   const required = stepsOf(model, whole);
-  const kinds = new Kinds(operations.length, model.tellsOperationsApart === true);
+  const kinds = new Kinds(operations.length, model);
   const n = required.length;
   const kind = new Int32Array(n);
   const pure = new Uint8Array(n);
@@ -137,11 +137,12 @@ class Kinds {
   // Caches the result of the first two lookups, because consecutive operations often have the same name and outcome.
   private last: Operation | undefined;
   private lastCalled = 0;
+  private readonly areAllDistinct: boolean;
+  private readonly isOwnModel: boolean;
 
-  constructor(
-    operations: number,
-    private readonly areAllDistinct: boolean,
-  ) {
+  constructor(operations: number, { tellsOperationsApart, definedBy }: AnyModel) {
+    this.areAllDistinct = tellsOperationsApart === true;
+    this.isOwnModel = definedBy !== undefined;
     this.asked = new PairTable(operations);
     this.answered = new PairTable(operations);
   }
@@ -154,7 +155,7 @@ class Kinds {
       this.last = operation;
       this.lastCalled = this.called(operation);
     }
-    const asked = this.asked.number(this.lastCalled, this.valueOf(input));
+    const asked = this.asked.number(this.lastCalled, this.valueOf(this.isOwnModel ? dataText(operation) : input));
     const kind = this.answered.number(asked, this.valueOf(output));
     if (kind === this.samples.length) this.samples.push(operation);
     return kind;

@@ -2,7 +2,7 @@ import type { History, HistoryEvent, ProcessId } from '../../engine/history.js';
 import { MemoryBudget, type Budget } from '../budget.js';
 import { operationsOf, type Operation } from '../history/operation.js';
 import { historyForMachine } from '../models/history-for.js';
-import { assertKnownOperations, counts, type AnyModel } from '../models/model.js';
+import { assertKnownOperations, counts, isPure, type AnyModel } from '../models/model.js';
 import { withRealOperations } from '../models/own-steps.js';
 import { orderFault } from './certificate.js';
 import { partsOf } from './parts.js';
@@ -47,6 +47,21 @@ export function confirmOrder(
     steps: order.length,
     memoryBytes: 0,
   };
+}
+
+/**
+ * Tries the order of the invocations, and then that of the completions. This takes linear time, whereas a search keeps a
+ * copy of every state.
+ *
+ * @returns the ids of the operations, or undefined if neither order is a linearization
+ */
+export function orderOfEvents(history: History, model: AnyModel): number[] | undefined {
+  const viewed = historyForMachine(model, history);
+  const operations = withDeadlines(viewed).filter((one) => one.outcome !== 'unknown' || !isPure(model, one));
+  const byCompletion = operations.toSorted((a, b) => a.return - b.return || a.call - b.call);
+  return [operations, byCompletion]
+    .map((order) => order.map(({ id }) => id))
+    .find((order) => confirmOrder(viewed, model, order) !== undefined);
 }
 
 /**

@@ -1,6 +1,9 @@
+import { auditMachine } from './audit-machine.js';
+import { requestsOf, type MachineDefinition } from './machine.js';
+import { modelFrom, type Model, type ModelDefinition } from './model.js';
+import { OwnCode } from './own-code.js';
+import { OwnStates } from './own-states.js';
 import { guarded } from './own-steps.js';
-import { machineRules, type MachineDefinition } from './machine.js';
-import { modelFrom, type Model, type ModelDefinition, type OperationRule } from './model.js';
 
 /** A model with a rule for each operation. Its name and summary are optional. */
 export type StepsDefinition<State> = Omit<ModelDefinition<State>, 'name' | 'summary'> &
@@ -32,14 +35,20 @@ export function defineModel<State>(definition: StepsDefinition<State> | MachineD
   const { name = 'own', summary = 'a model of your own' } = definition;
   if (typeof definition.init !== 'function')
     throw new TypeError(`model ${name}: expected init to be a function, got ${typeof definition.init}`);
+  const code = new OwnCode(`model ${name}`, new Error('definition'));
+  const states = new OwnStates(code, definition);
+  const common = { name, summary, ...states.functions };
   if ('operations' in definition) {
-    const rules = Object.entries(definition.operations).map(([f, rule]): [string, OperationRule<State>] => [
-      f,
-      guarded(name, f, rule),
-    ]);
-    return modelFrom({ ...definition, name, summary, operations: Object.fromEntries(rules), definedBy: 'operations' });
+    const rules = Object.entries(definition.operations).map(
+      ([f, rule]) => [f, guarded(code, states, f, rule)] as const,
+    );
+    return modelFrom({ ...definition, ...common, operations: Object.fromEntries(rules), definedBy: 'operations' });
   }
-  const { init, show } = definition;
-  const operations = machineRules(name, definition);
-  return modelFrom({ name, summary, init, ...(show && { show }), operations, definedBy: 'requests' });
+  const requests = requestsOf(code, states, definition);
+  return modelFrom({
+    ...common,
+    operations: Object.fromEntries([...requests].map(([f, request]) => [f, request.rule()])),
+    audit: (history) => auditMachine(code, states, requests, history),
+    definedBy: 'requests',
+  });
 }

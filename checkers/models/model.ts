@@ -1,6 +1,6 @@
 import { isRecord } from '../../base/objects.js';
 import { CheckError } from '../check-error.js';
-import type { Value } from '../../engine/history.js';
+import type { History, Value } from '../../engine/history.js';
 import type { Operation } from '../history/operation.js';
 import { OWN_REQUEST, type RequestSignature, type Signature } from '../history/signature.js';
 import { HistoryError, type HistoryProblem } from '../history/well-formed.js';
@@ -39,6 +39,18 @@ export interface OperationRule<State> {
    * there is no output), return the states that result *if* it takes effect.
    */
   step(state: State, operation: Operation): readonly State[];
+  /**
+   * Like `step`, but may change `state`, which saves a copy.
+   *
+   * @internal
+   */
+  stepInPlace?(state: State, operation: Operation): readonly State[];
+  /**
+   * Runs a request of a state machine, whatever result the operation has. Equal answers have equal strings.
+   *
+   * @internal
+   */
+  execute?(state: State, operation: Operation): { readonly answer: string; readonly next: State };
   /**
    * The first step of an *interval-sequential* operation (Castañeda, Rajsbaum and Raynal, JACM 2018). The operation
    * starts with `begin` and ends with `step`, and other operations may take effect in between. Like `step`, it returns
@@ -188,8 +200,8 @@ export interface ModelDefinition<State> {
    */
   readonly answersMin?: number;
   /**
-   * Returns a key that identifies the state. By default, states are compared by content. States with the same key must
-   * behave identically.
+   * Returns a key that identifies the state. States with the same key must behave identically. By default, the order of
+   * collections is part of the key. If it does not matter, a key without it makes the search much faster.
    */
   identity?(state: State): string | number;
   /** Formats a state for reports. */
@@ -206,6 +218,13 @@ export interface Model<State = unknown> extends ModelDefinition<State> {
    * @internal
    */
   readonly definedBy?: 'operations' | 'requests';
+  /**
+   * Tries the model on the first operations of a history.
+   *
+   * @throws UsageError if it would behave differently in a search than when it is called directly
+   * @internal
+   */
+  audit?(history: History): void;
   /**
    * True if a `step` depends on more than an operation's name, input and result, so that no two are interchangeable.
    *
@@ -325,7 +344,14 @@ export function signatureOfModel(model: AnyModel): Signature {
       return rule && (rule.signature ?? OWN_REQUEST);
     },
     names: Object.keys(model.operations),
+    separatesGroups: true,
   };
+}
+
+/** Returns a string that two states share only if they behave identically. */
+export function identityOfState(model: AnyModel, state: unknown): string {
+  const identity = model.identity?.(state);
+  return typeof identity === 'string' ? identity : canonical(identity ?? state);
 }
 
 /** True if the model declares the operation read-only. */

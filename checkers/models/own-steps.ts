@@ -1,8 +1,11 @@
+import { keyWithinGroup } from '../history/group-key.js';
 import type { Operation } from '../history/operation.js';
 import { copyOf } from '../history/plain-values.js';
-import { HistoryError } from '../history/well-formed.js';
 import { showValue } from '../values.js';
+import { copyState } from './copy-state.js';
 import { describe, modelFrom, type AnyModel, type OperationRule } from './model.js';
+import type { OwnCode } from './own-code.js';
+import type { OwnStates } from './own-states.js';
 
 /*
  * The searches share states between orders, and treat operations with the same name, input and result as one kind. These
@@ -22,39 +25,82 @@ const INDIVIDUAL_FIELDS: ReadonlySet<unknown> = new Set<keyof Operation>([
   'returnedAt',
 ]);
 
-/** Gives the steps of a rule their own copy of the state, and reports their mistakes with the operation. */
-export function guarded<State>(name: string, f: string, rule: OperationRule<State>): OperationRule<State> {
+/** The fields of an operation that may hold objects. */
+const DATA_FIELDS: ReadonlySet<unknown> = new Set<keyof Operation>(['args', 'input', 'output']);
+
+/** Gives the steps of a rule their own copies of the state and the operation, and reports the rule's mistakes. */
+export function guarded<State>(
+  code: OwnCode,
+  states: OwnStates<State>,
+  f: string,
+  rule: OperationRule<State>,
+): OperationRule<State> {
   if (typeof rule?.step !== 'function')
-    throw new TypeError(`model ${name}: expected operations.${f} to be an object with a function step`);
-  return withSteps(rule, (step) => (state, operation) => {
+    throw new TypeError(`${code.name}: expected operations.${f} to be an object with a function step`);
+  const declarations = Object.entries(rule).map(([name, value]: [string, unknown]) => [
+    name,
+    typeof value === 'function' ? code.guarded(`operations.${f}.${name}`, value.bind(rule) as () => unknown) : value,
+  ]);
+  const step = checkedStep(code, f, rule.step.bind(rule));
+  // A copy would hide a part of a state that it cannot preserve.
+  const validated = (state: State): State => {
+    states.functions.identity(state);
+    return state;
+  };
+  const onCopy =
+    (inPlace: Step<State>): Step<State> =>
+    (state, operation) =>
+      inPlace(copyState(state), operation).map(validated);
+  return {
+    ...(Object.fromEntries(declarations) as OperationRule<State>),
+    step: onCopy(step),
+    ...(rule.begin && { begin: onCopy(checkedStep(code, f, rule.begin.bind(rule))) }),
+    stepInPlace(state, operation) {
+      states.forget(state);
+      // Another state may be a constant of the model, which the next step must not change.
+      return step(state, operation).map((next) => (next === state ? next : copyState(validated(next))));
+    },
+  };
+}
+
+function checkedStep<State>(code: OwnCode, f: string, step: Step<State>): Step<State> {
+  const watched = code.watched(`the step ${f}`, step);
+  return (state, operation) => {
     let next: unknown;
     try {
-      next = step(copyOf(state), operation);
+      next = watched(state, withOwnData(operation));
     } catch (thrown) {
-      throw thrownByModel(name, operation, thrown, 'An operation with an unknown outcome has no output.');
+      const hint = operation.outcome === 'unknown' ? 'An operation with an unknown outcome has no output.' : undefined;
+      throw code.exception(thrown, `for ${describe(undefined, operation)}`, hint);
     }
     if (Array.isArray(next)) return next as State[];
-    const message = `the step of ${f} in model ${name} returned ${next === undefined ? 'nothing' : showValue(next)}`;
-    throw modelError(
-      operation,
-      message,
-      'a list of the possible next states',
+    const returned = `the step of ${f} in ${code.name} returned ${next === undefined ? 'nothing' : showValue(next)}`;
+    throw code.mistake(
+      `${returned}; expected a list of the possible next states`,
       'Return [] if the operation is illegal.',
     );
+  };
+}
+
+/** A step may change the data of its operation, or keep it in the state. A spread would count as reading every field. */
+function withOwnData(operation: Operation): Operation {
+  const copies: Partial<Record<keyof Operation, unknown>> = {};
+  return new Proxy(operation, {
+    get(_, field: keyof Operation) {
+      if (field === 'key') return keyWithinGroup(operation.key);
+      return DATA_FIELDS.has(field) ? (copies[field] ??= copyOf(operation[field])) : operation[field];
+    },
   });
 }
 
-export function thrownByModel(name: string, operation: Operation, thrown: unknown, hint: string): HistoryError {
-  const message = `model ${name} throws ${String(thrown)} for ${describe(undefined, operation)}`;
-  return Object.assign(modelError(operation, message, 'a result in every state', hint), { cause: thrown });
-}
-
-function modelError({ call, id }: Operation, message: string, expected: string, hint: string): HistoryError {
-  return new HistoryError([{ code: 'bad-input', at: call, index: id, message, expected, hint }]);
-}
-
 function withSteps<State>(rule: OperationRule<State>, wrap: (step: Step<State>) => Step<State>): OperationRule<State> {
-  return { ...rule, step: wrap(rule.step.bind(rule)), ...(rule.begin && { begin: wrap(rule.begin.bind(rule)) }) };
+  const { step, begin, stepInPlace } = rule;
+  return {
+    ...rule,
+    step: wrap(step),
+    ...(begin && { begin: wrap(begin) }),
+    ...(stepInPlace && { stepInPlace: wrap(stepInPlace) }),
+  };
 }
 
 /** Ends a check whose model has turned out to read an individual field. */

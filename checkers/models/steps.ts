@@ -1,7 +1,9 @@
 import type { Value } from '../../engine/history.js';
 import type { Operation } from '../history/operation.js';
-import { canonical, sameValue, showValue } from '../values.js';
-import { modelFrom, type AnyModel, type OperationRule } from './model.js';
+import { copyOf } from '../history/plain-values.js';
+import { sameValue, showValue } from '../values.js';
+import { identityOfState, modelFrom, type AnyModel, type OperationRule } from './model.js';
+import { stateText } from './state-text.js';
 
 /** The object's state, and the sorted ids of the operations that have begun but not ended. */
 interface Underway {
@@ -11,6 +13,9 @@ interface Underway {
 
 // The input of one step of a two-step operation. It consists of the id and the input of the whole operation.
 type StepInput = readonly [id: number, input: Value];
+
+/** The flaw of a counterexample whose steps have too many orders to try. */
+export const TOO_LARGE = 'the evidence is too large';
 
 const BEGINS = ' begins';
 const ENDS = ' ends';
@@ -76,6 +81,10 @@ export function stepwise(model: AnyModel): AnyModel {
     init: (key) => ({ begun: [], state: model.init(key) as unknown }),
     operations,
     tellsOperationsApart: model.tellsOperationsApart,
+    ...(model.definedBy && {
+      definedBy: model.definedBy,
+      identity: ({ begun, state }) => `${begun.join()} ${identityOfState(model, state)}`,
+    }),
     show: ({ state }) => model.show?.(state) ?? showValue(state),
   });
 }
@@ -100,11 +109,14 @@ export function legalLength(model: AnyModel, steps: readonly Operation[], stepsM
     if (length === steps.length) break;
     // Two paths can meet only after a branch.
     if (stack.length > 0 || seen.size > 0) {
-      const place = `${length} ${canonical(state)}`;
+      const place = `${length} ${identityOfState(model, state)}`;
       if (seen.has(place)) continue;
       seen.add(place);
     }
-    for (const next of after(model, state, steps[length]!).toReversed())
+    const step = steps[length]!;
+    // Without another path to try, nothing else needs this state. A copy for each step would take quadratic time.
+    const inPlace = stack.length === 0 ? model.rule(step.f)?.stepInPlace?.(state, step) : undefined;
+    for (const next of (inPlace ?? after(model, state, step)).toReversed())
       stack.push({ length: length + 1, state: next });
   }
   return longest;
@@ -118,17 +130,18 @@ export function legalLength(model: AnyModel, steps: readonly Operation[], stepsM
 export function nextSteps(model: AnyModel, left: readonly Operation[]): readonly Operation[] {
   const steps = left.filter(({ call }) => call < left[0]!.return);
   if (model.definedBy === 'operations' && model.tellsOperationsApart !== false) return steps;
-  return steps.filter((one, i) => steps.findIndex((other) => isAlike(one, other)) === i);
+  return steps.filter((one, i) => steps.findIndex((other) => isAlike(model, one, other)) === i);
 }
 
-function isAlike(a: Operation, b: Operation): boolean {
-  return (
-    a.f === b.f &&
-    a.outcome === b.outcome &&
-    a.error === b.error &&
-    sameValue(a.input, b.input) &&
-    sameValue(a.output, b.output)
-  );
+function isAlike(model: AnyModel, a: Operation, b: Operation): boolean {
+  if (a.f !== b.f || a.outcome !== b.outcome || a.error !== b.error) return false;
+  if (model.definedBy !== undefined) return dataText(a) === dataText(b);
+  return sameValue(a.input, b.input) && sameValue(a.output, b.output);
+}
+
+/** Returns all that a user's model can observe of an operation's data. `{ value: null }` and `{}` have the same input. */
+export function dataText({ args, input, output }: Operation): string {
+  return stateText(copyOf([args, input, output]));
 }
 
 /**

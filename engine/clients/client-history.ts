@@ -91,6 +91,7 @@ export class ClientHistory {
     if (error !== undefined) event.error = error;
     if (key === undefined && type !== 'invoke' && Array.isArray(open.value)) askedLists.set(event, open.value);
     if (from !== NONE) event.node = kernel.endpointName(from);
+    if (kernel.nodes.groups.clientGroups > 1) event.group = this.groupOf(open);
     if (type === 'invoke') event.args = open.args;
     else if (type === 'ok' || reply === false) event.reply = reply;
     else if (type === 'fail' && this.isAnswer(open, error)) event.isAnswer = true;
@@ -130,6 +131,13 @@ export class ClientHistory {
       scripted.target = copiesOf(kernel.config)[route.group]!.name;
     else if (isTargeted) scripted.target = kernel.endpointName(asked);
     this.asked.push(scripted);
+  }
+
+  /** A script may send a client's request to another group than its own. */
+  private groupOf({ route: { targets }, group }: OpenOperation): string {
+    const { groups, ids } = this.kernel.nodes;
+    const [first] = groups.range(targets[0] === undefined ? group : groups.of(targets[0]));
+    return ids[first]!;
   }
 
   /** History formats and checkers have no byte arrays, so a history holds each as a string such as `0x01ff`. */

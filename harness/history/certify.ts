@@ -1,4 +1,8 @@
-import { certificateFault, commitOrderFault } from '../../checkers/index.js';
+import { certificateFault, commitOrderFault, type AnyModel, type LinearizabilityResult } from '../../checkers/index.js';
+import type { Flaw } from '../../checkers/linearizability/verdict.js';
+import { unlessOrderMatters } from '../../checkers/models/ignoring-order.js';
+import { TOO_LARGE } from '../../checkers/models/steps.js';
+import type { History } from '../../engine/index.js';
 import { MERGED_LISTS, mergedListsAsRegisters } from '../../checkers/transactions/merged-lists.js';
 import { InternalError } from '../../base/errors.js';
 import { ALL, type CheckedHistory } from './check-history.js';
@@ -24,7 +28,7 @@ function certified(judged: CheckedHistory): boolean | string {
   const { judgement, model, history } = judged;
   if (judgement.verdict === 'undecided') return false;
   if (judgement.kind === 'linearizability' && model !== undefined)
-    return certificateFault(history, model, judgement.result) ?? true;
+    return linearizabilityFault(history, model, judgement.result) ?? true;
   if (judgement.kind !== 'transactions' || judgement.verdict === 'violation') return false;
   const { levels, consistency, kind, assumptions, certificate: order } = judgement.result;
   if (assumptions.includes(MERGED_LISTS))
@@ -39,4 +43,12 @@ function certified(judged: CheckedHistory): boolean | string {
     if (fault !== undefined) return `${level}: ${fault}`;
   }
   return true;
+}
+
+/** The evidence against a machine may come from a search that has ignored the order of its collections. */
+function linearizabilityFault(history: History, model: AnyModel, result: LinearizabilityResult): Flaw {
+  const fault = certificateFault(history, model, result);
+  if (fault !== TOO_LARGE || model.definedBy !== 'requests') return fault;
+  const isConfirmed = unlessOrderMatters(model, (blind) => certificateFault(history, blind, result) === undefined);
+  return isConfirmed === true ? undefined : fault;
 }

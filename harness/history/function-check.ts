@@ -4,11 +4,19 @@ import { OWN_REQUEST, signatureOf } from '../../checkers/history/signature.js';
 import { checkWorkload } from '../../checkers/verdict/check.js';
 import { WorkloadFindings } from '../../checkers/workloads/workload.js';
 import { copyOf } from '../../checkers/history/plain-values.js';
-import { UsageError, type History } from '../../engine/index.js';
+import { OwnCode } from '../../checkers/models/own-code.js';
+import { counted } from '../../checkers/values.js';
+import type { History } from '../../engine/index.js';
 import { excerpt } from '../fields/problems.js';
 import { name, ownCode } from '../fields/schema-parts.js';
 import { commonFields, type HistoryCheckKind } from './history-check.js';
-import { withInventedReply, withoutUpdates, withRepeatedReply, withSwappedReplies } from './history-corruptions.js';
+import {
+  withBorrowedReply,
+  withInventedReply,
+  withoutUpdates,
+  withRepeatedReply,
+  withSwappedReplies,
+} from './history-corruptions.js';
 
 /** An operation as a `HistoryFunction` gets it. Its arguments and its output have the types that the function expects. */
 export type ClientOperation = Omit<Operation, 'args' | 'input' | 'output'> &
@@ -50,6 +58,7 @@ export const functionCheck: HistoryCheckKind<typeof schema> = {
       isUpdate: () => true,
       *corruptions(history) {
         yield* withRepeatedReply(history);
+        yield* withBorrowedReply(history);
         yield* withSwappedReplies(history);
         yield* withoutUpdates(history, () => true);
         yield* withInventedReply(history);
@@ -58,7 +67,9 @@ export const functionCheck: HistoryCheckKind<typeof schema> = {
   },
 };
 
-function asWorkload(property: string, check: HistoryFunction): Workload {
+function asWorkload(property: string, written: HistoryFunction): Workload {
+  const code = new OwnCode('check.history');
+  const check = code.watched(`the function ${written.name || property}`, written);
   return {
     name: property,
     summary: 'a function of the whole history',
@@ -66,7 +77,7 @@ function asWorkload(property: string, check: HistoryFunction): Workload {
     judge(history, options = {}) {
       const findings = new WorkloadFindings(options);
       const count = history.filter(({ type }) => type === 'invoke').length;
-      const found = call(check, history);
+      const found = call(code, check, history);
       if (found !== null) findings.add(property, found.ids, () => found.message);
       else if (!history.some(({ type }) => type === 'ok')) findings.comparedNothing('no request was answered');
       return findings.result(property, count);
@@ -74,17 +85,30 @@ function asWorkload(property: string, check: HistoryFunction): Workload {
   };
 }
 
-function call(check: HistoryFunction, history: History): { readonly message: string; readonly ids: number[] } | null {
+function call(
+  code: OwnCode,
+  check: HistoryFunction,
+  history: History,
+): { readonly message: string; readonly ids: number[] } | null {
   let returned: ReturnType<HistoryFunction>;
   try {
     // The function may sort a reply in place, and the run's history must stay as it is.
     returned = check(copyOf(operationsOf(history)) as ClientOperation[]);
   } catch (error) {
-    throw new UsageError('unfit-check', `check.history throws ${String(error)}`, 'only an ok operation has an output');
+    throw code.exception(
+      error,
+      `for a history of ${counted(history.length, 'event')}`,
+      'only an ok operation has an output',
+    );
   }
   if (returned === null || returned === undefined) return null;
   if (typeof returned === 'string') return { message: returned, ids: [] };
-  if (typeof returned.message !== 'string')
-    throw new UsageError('unfit-check', `check.history returned ${excerpt(returned)}`, 'return a message, or null');
-  return { message: returned.message, ids: (returned.operations ?? []).map(({ id }) => id) };
+  const { message, operations = [] } = returned;
+  const isProof =
+    Array.isArray(operations) && operations.every((one: Partial<Operation> | undefined) => typeof one?.id === 'number');
+  if (typeof message !== 'string' || !isProof) {
+    const hint = 'return null, a message, or { message, operations } with some of the operations that it got';
+    throw code.mistake(`check.history returned ${excerpt(returned)}`, hint);
+  }
+  return { message, ids: operations.map(({ id }: Pick<Operation, 'id'>) => id) };
 }

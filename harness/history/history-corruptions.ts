@@ -84,6 +84,12 @@ export function* withRepeatedReply(history: History): Iterable<History> {
   for (const [earlier, later] of changedReplies(history)) yield withReply(history, later, earlier.output!);
 }
 
+/** Gives an operation the reply of the same request with other arguments, as if an id had been issued twice. */
+export function* withBorrowedReply(history: History): Iterable<History> {
+  for (const [earlier, later] of changedReplies(history, ({ f }) => f))
+    yield withReply(history, later, earlier.output!);
+}
+
 /** Exchanges the replies of two operations of one request, as if they had taken effect in the opposite order. */
 export function* withSwappedReplies(history: History): Iterable<History> {
   const answered = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
@@ -170,9 +176,12 @@ export function* withBrokenWatch(history: History): Iterable<History> {
 }
 
 /** Returns pairs of equal requests that got different replies. */
-function changedReplies(history: History): (readonly [earlier: Operation, later: Operation])[] {
+function changedReplies(
+  history: History,
+  requestOf = ({ f, key, input }: Operation): string => canonical([f, key ?? null, input]),
+): (readonly [earlier: Operation, later: Operation])[] {
   const answered = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
-  const groups = groupBy(answered, ({ f, key, input }) => canonical([f, key ?? null, input]));
+  const groups = groupBy(answered, requestOf);
   return [...groups.values()]
     .flatMap(([first, ...others]) => {
       const later = others.find(({ output }) => !sameValue(output, first!.output));

@@ -63,7 +63,7 @@ const schema = z.strictObject({
 const READS: readonly string[] = ['length', 'read', 'txn', ...REMOVALS];
 
 /** The steps of a user's model are slow, and the online check does not cache them, so it gives up early. */
-const OWN_ONLINE_OPTIONS = { configurationsMax: 20 };
+const OWN_ONLINE_OPTIONS = { configurationsMax: 20, stateCharsMax: 2_000 };
 
 /** A consistency level for a history of single-key operations. */
 export const modelCheck: HistoryCheckKind<typeof schema> = {

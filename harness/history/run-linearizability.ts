@@ -1,5 +1,5 @@
 import type { AnyModel, Budget, Judgement } from '../../checkers/index.js';
-import { orderBeforeDeadlines } from '../../checkers/linearizability/proposed-order.js';
+import { orderBeforeDeadlines, orderOfEvents } from '../../checkers/linearizability/proposed-order.js';
 import { hasSpans } from '../../checkers/models/steps.js';
 import { checkSingleOperations } from '../../checkers/verdict/check.js';
 import { ofLinearizability } from '../../checkers/verdict/of-linearizability.js';
@@ -35,7 +35,8 @@ export function checkLinearizability(history: History, model: AnyModel, options:
 }
 
 function orderAsExecuted({ history, indices }: ServedHistory, model: AnyModel): number[] | undefined {
-  return orderBeforeDeadlines(history, model, ownBudget(history, 1))?.map((id) => indices[id]!);
+  const direct = model.definedBy === undefined ? undefined : orderOfEvents(history, model);
+  return (direct ?? orderBeforeDeadlines(history, model, ownBudget(history, 1)))?.map((id) => indices[id]!);
 }
 
 function passAsServed({ history, indices }: ServedHistory, model: AnyModel): Judgement | undefined {

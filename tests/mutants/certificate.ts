@@ -22,7 +22,7 @@ export const mutants: readonly Mutant[] = [
   mutant('part-fits', 'certificate', "return 'the evidence is linearizable';", 'return undefined;'),
   mutant('part-after-the-cut', 'certificate', '(left[0]?.return ?? Infinity) > evidence.cut', 'left.length === 0'),
   mutant('part-against-time', 'certificate', 'nextSteps(model, left)', 'left.slice(0, 1)'),
-  mutant('part-too-large', 'certificate', "if (reached.size > most) return 'the evidence is too large';", ''),
+  mutant('part-too-large', 'certificate', 'if (reached.size > most) return TOO_LARGE;', ''),
   model('part-of-another-history', 'omittable', 'if (kept.length !== part.length + free.length) return undefined;', ''),
   model('part-with-other-answers', 'omittable', 'sameValue(told(one), told(shown))', 'true'),
   model('part-counts-answers-taken-back', 'omittable', '(isFree.has(one.id) ? unanswered(one) : one)', 'one'),

@@ -1,7 +1,7 @@
 import type { ProcessId } from '../../../engine/history.js';
 import type { BudgetMeter, Exhausted } from '../../budget.js';
 import type { Operation } from '../../history/operation.js';
-import { isPure, type AnyModel } from '../../models/model.js';
+import { identityOfState, isPure, type AnyModel } from '../../models/model.js';
 import { canonical, numbered } from '../../values.js';
 
 /** The longest valid prefix of a sequential order that the search found. */
@@ -202,7 +202,7 @@ export class SequentialSearch {
   }
 
   private intern(state: unknown): number {
-    const text = canonical(this.model.identity?.(state) ?? state);
+    const text = identityOfState(this.model, state);
     const known = this.stateIds.get(text);
     if (known !== undefined) return known;
     this.meter.memory.take(4 * text.length + ENTRY_BYTES);

@@ -78,13 +78,14 @@ function withAbandonedRules(model: AnyModel): AnyModel {
       },
     };
   }
-  const { name, summary, init, identity, tellsOperationsApart } = model;
+  const { name, summary, init, identity, tellsOperationsApart, definedBy } = model;
   return modelFrom({
     name,
     summary,
     init,
     operations,
     tellsOperationsApart,
+    ...(definedBy !== undefined && { definedBy }),
     ...(identity !== undefined && { identity }),
   });
 }

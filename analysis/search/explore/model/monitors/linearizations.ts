@@ -1,5 +1,5 @@
 import type { Operation } from '../../../../../checkers/history/operation.js';
-import { counts, isPure, type AnyModel } from '../../../../../checkers/models/model.js';
+import { counts, identityOfState, isPure, type AnyModel } from '../../../../../checkers/models/model.js';
 import { canonical, compareText } from '../../../../../checkers/values.js';
 
 /**
@@ -8,6 +8,8 @@ import { canonical, compareText } from '../../../../../checkers/values.js';
  */
 interface Order {
   readonly state: unknown;
+  /** For a user's model, which may observe shared objects. The hash of an explored state does not show those. */
+  readonly identity?: string;
   readonly tail: readonly Operation[];
   /** The ids of the abandoned operations that `state` includes. */
   readonly absorbed: readonly number[];
@@ -56,10 +58,16 @@ export function afterCompletion(model: AnyModel, before: Linearizations, operati
       tails = arrangements(unused).map((earlier) => [...order.tail, ...earlier, ended]);
     }
     for (const tail of tails)
-      for (const next of advance(model, { ...order, tail }, open)) distinct.set(canonical(next), next);
+      for (const next of advance(model, { ...order, tail }, open)) distinct.set(...identified(model, next));
   }
   const orders = [...distinct].sort(([a], [b]) => compareText(a, b)).map(([, order]) => order);
   return { open, abandoned, orders };
+}
+
+function identified(model: AnyModel, order: Order): [name: string, Order] {
+  if (model.definedBy === undefined) return [canonical(order), order];
+  const identity = identityOfState(model, order.state);
+  return [canonical([identity, order.tail, order.absorbed]), { ...order, identity }];
 }
 
 /** Applies the operations before the first open one to the state, and drops the order if its tail is impossible. */

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { aliasedPaths, isTypeScript, unlessFailed } from '../../../programs/javascript/loader/index.js';
 import { isScript, extensionOf, isYaml, textIfReadable } from '../files/files.js';
 
 /**
@@ -16,7 +17,7 @@ const CANDIDATES = [
 ];
 
 /**
- * Hashes a scenario file, its programs and protocols, and everything that they import by relative path, to detect edits.
+ * Hashes a scenario file, its programs and protocols, and everything that they import from the project, to detect edits.
  *
  * @returns undefined if none of the files exists
  */
@@ -28,7 +29,7 @@ export function codeVersion(file: string, programs: readonly string[] = []): str
   return hash.digest('hex').slice(0, 16);
 }
 
-/** Returns the contents of the files that exist, and of everything that they import by relative path. */
+/** Returns the contents of the files that exist, and of everything that they import by a relative path or an alias. */
 export function sourceTexts(files: readonly string[]): string[] {
   return [...sourceFiles(files).values()];
 }
@@ -51,8 +52,8 @@ export function sourceFiles(
     // Decoding a binary file as text would hide changes to its invalid bytes.
     const text = extensionOf(found) === '.wasm' ? readFileSync(found, 'base64') : textIfReadable(found)!;
     texts.set(found, text);
-    for (const [, imported] of text.matchAll(/\b(?:from|import|require)[\s(]*['"](\.[^'"]+)['"]/g))
-      add(resolve(dirname(found), imported!));
+    for (const [, imported] of text.matchAll(/\b(?:from|import|require)[\s(]*['"]([^'"\n]+)['"]/g))
+      for (const meant of importedPaths(imported!, found)) add(meant);
     // The key of a decoder is a port number.
     if (isYaml(found) || isScript(found))
       for (const [, named] of text.matchAll(
@@ -64,6 +65,13 @@ export function sourceFiles(
   };
   for (const file of files) add(resolve(file));
   return texts;
+}
+
+/** Returns the paths that a relative import, or an alias of `tsconfig.json`, may refer to. */
+function importedPaths(specifier: string, importer: string): readonly string[] {
+  if (specifier.startsWith('.')) return [resolve(dirname(importer), specifier)];
+  if (!isTypeScript(importer) || /^splitbrain\b/.test(specifier)) return [];
+  return (unlessFailed(() => aliasedPaths(specifier, importer)) ?? []).map((path) => resolve(path));
 }
 
 /** Returns the file with the recorded load of a YAML scenario, if it names one. */

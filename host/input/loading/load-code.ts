@@ -11,6 +11,7 @@ import { ANSWER_EXPORT, withOwnInstances } from '../../../teaching/exercises/own
 import { codeProblem } from './code-problem.js';
 import { compileCached } from './compile-cache.js';
 import { isFolder, shown, textIfReadable } from '../files/files.js';
+import { likeTsc } from './like-tsc.js';
 import { prepareModules, type OwnModules } from './own-modules.js';
 import { packageModules } from './package-modules.js';
 import { checkPermitted } from './permitted-code.js';
@@ -132,13 +133,14 @@ function importer({ isCached, isCopy = false }: ImporterOptions): ReturnType<typ
   const modules = { ...packageModules, [DEFINING_ALIAS]: DEFINING_MODULE };
   const alias = Object.fromEntries(Object.entries(modules).map(([name, url]) => [name, fileURLToPath(url)]));
   const options = { alias, moduleCache: false, fsCache: false, sourceMaps: true };
-  const compile = createJiti(import.meta.url, options).options.transform!;
+  const compile = likeTsc(createJiti(import.meta.url, options).options.transform!, (key, compute) =>
+    isCached ? compileCached(`${COMPILER_VERSION} ${key}`, compute) : compute(),
+  );
   return createJiti(import.meta.url, {
     ...options,
     // Debuggers read the inline source map, but Node does not apply it to the stack traces of code that jiti runs.
     transform(input) {
-      const key = JSON.stringify([COMPILER_VERSION, input]);
-      const output = isCached ? compileCached(key, () => compile(input)) : compile(input);
+      const output = compile(input);
       const code = withoutUnusedCatalogue(output.code);
       if (input.filename !== undefined && !isCopy) {
         rememberSourceMap(input.filename, output.code);

@@ -4,6 +4,7 @@ import { createJiti } from 'jiti';
 import { asFunction } from '../../../harness/instances/instrument.js';
 import { ANSWER_EXPORT } from '../../../teaching/exercises/own-instances.js';
 import { isScript, isYaml, readText, shown } from '../files/files.js';
+import { likeTsc } from './like-tsc.js';
 import { compileModules, hookedFunction } from './own-modules.js';
 import { yamlOfScript } from '../files/script-file.js';
 import { checkFilesIn, protocolFilesIn } from './yaml-protocols.js';
@@ -39,7 +40,9 @@ export function ownProgram(file: string): string | undefined {
 
 /** Returns the source of a list of modules: the file, followed by its imports. */
 function bundled(file: string): string | undefined {
-  const modules = compileModules([file], createJiti(import.meta.url, { moduleCache: false, fsCache: false }));
+  const options = { moduleCache: false, fsCache: false };
+  const transform = likeTsc(createJiti(import.meta.url, options).options.transform!);
+  const modules = compileModules([file], createJiti(import.meta.url, { ...options, transform }));
   if (modules.some(({ externals }) => !externals.every((specifier) => OURS.test(specifier)))) return undefined;
   const isGoal = modules[0]!.code.includes(`exports.${ANSWER_EXPORT}`);
   const entries = modules.map(

@@ -4,6 +4,7 @@ import { alter } from '../../../analysis/search/mutate/alter.js';
 import type { Mutant } from '../../../analysis/search/mutate/mutant.js';
 import type { SyntaxNode } from '../../../analysis/search/mutate/syntax.js';
 import { shown } from '../../input/files/files.js';
+import { likeTsc } from '../../input/loading/like-tsc.js';
 import type { LoadExports } from '../../input/loading/load-code.js';
 import { packageModules } from '../../input/loading/package-modules.js';
 
@@ -34,16 +35,18 @@ export class InstrumentingLoaders {
   private loader(virtualModules: Modules, isMutated: (file: string) => boolean): LoadExports {
     const options: JitiOptions = { moduleCache: false, fsCache: false, virtualModules };
     const plain = createJiti(import.meta.url, options);
-    const transform = (given: TransformOptions): { code: string } => {
+    const transform = likeTsc((given: TransformOptions): { code: string } => {
       const { filename = '', source } = given;
-      if (!isMutated(filename)) return { code: plain.transform(given) };
+      // The output of tsc has other lines than its source, and helpers that are not the user's code.
+      const isFromTsc = given.ts === false && /\.[cm]?ts$/.test(filename);
+      if (!isMutated(filename) || isFromTsc) return { code: plain.transform(given) };
       let code = this.instrumented.get(filename);
       if (code === undefined) {
         code = plain.transform({ ...given, babel: { ...given.babel, plugins: [this.plugin(source, filename)] } });
         this.instrumented.set(filename, code);
       }
       return { code };
-    };
+    });
     // This is jiti's synchronous loader. Its `import` would pass JavaScript files to Node without transforming them.
     return createJiti(import.meta.url, { ...options, transform });
   }

@@ -6,5 +6,7 @@ export { unlessFailed } from './load-failure.js';
 export type { Mode } from './package-maps.js';
 export { resolveModule } from './resolve-module.js';
 export { POWER, powerOperator, rewritePowers, type PowerOperator } from './rewrite-powers.js';
-export { packageFolders } from './source-files.js';
+export { isTypeScript, packageFolders } from './source-files.js';
 export { forEachChild, parse } from './syntax-tree.js';
+export { compilationBeyondTypes, compileBeyondTypes } from './typescript/beyond-types.js';
+export { aliasedPaths } from './typescript/tsconfig.js';

@@ -31,7 +31,6 @@ const PARAMETER_PROPERTY = /[(,]\s*(private|protected|public|readonly)\s/;
  */
 export function toJavaScript(file: string, text: string, isModule: boolean): string {
   const given = optionsIn(dirname(file));
-  const hasConfig = given.configFile !== undefined;
   const isNodeFormat = /^node/i.test(given.module ?? '');
   // In the last two cases, tsc would reject the conversion.
   const isConverted =
@@ -57,11 +56,12 @@ export function toJavaScript(file: string, text: string, isModule: boolean): str
   const stripped = stripTypes(file, text, isModule, given.verbatimModuleSyntax === true);
   if (needsTypes(file, text, given, stripped?.program)) return inProject(true) ?? alone();
   if (stripped === undefined || isConverted || NEEDS_TSC.test(text)) return alone();
-  const movesFields =
-    hasConfig &&
-    /\bclass\b/.test(text) &&
-    (PARAMETER_PROPERTY.test(text) || !compilation().options.useDefineForClassFields);
-  return movesFields ? alone() : stripped.code;
+  return /\bclass\b/.test(text) && movesFields(text, compilation().options) ? alone() : stripped.code;
+}
+
+/** True if tsc may initialize the fields of a file's classes otherwise than JavaScript does. */
+export function movesFields(text: string, { configFile, useDefineForClassFields }: CompilerOptions): boolean {
+  return configFile !== undefined && (PARAMETER_PROPERTY.test(text) || !useDefineForClassFields);
 }
 
 /**
@@ -74,7 +74,12 @@ function needsTypes(file: string, text: string, given: CompilerOptions, stripped
   return stripped === undefined || mayUseDeclarations(file, stripped);
 }
 
-function withDefaults(options: CompilerOptions, { version, isProjects }: Compiler, text: string): CompilerOptions {
+/** Completes the options of `tsconfig.json` with the defaults of a compiler's version. */
+export function withDefaults(
+  options: CompilerOptions,
+  { version, isProjects }: Compiler,
+  text: string,
+): CompilerOptions {
   const hasConfig = options.configFile !== undefined;
   const isOld = hasConfig && parseInt(version) < 6 && !/^node/i.test(options.module ?? '');
   return {

@@ -1,0 +1,57 @@
+import { dirname, posix } from 'node:path';
+import type { TransformOptions } from 'jiti';
+import { posixPath } from '../../../base/node/native-paths.js';
+import { isInPackage } from '../../../base/stack-frames.js';
+import {
+  aliasedPaths,
+  compilationBeyondTypes,
+  compileBeyondTypes,
+  isTypeScript,
+  resolveModule,
+  unlessFailed,
+} from '../../../programs/javascript/loader/index.js';
+
+interface Compiled {
+  readonly code: string;
+  readonly error?: unknown;
+}
+
+type Transform = (input: TransformOptions) => Compiled;
+
+/** An import of a package or an alias, in jiti's output. Splitbrain's own modules are never aliases. */
+const BARE_IMPORT = /\b(jitiImport|require)\((["'])(?![./]|splitbrain\b)([^"'\n]+)\2\)/g;
+
+/**
+ * Adapts jiti's compiler, so that a TypeScript file means what it means to tsc with the nearest `tsconfig.json`. By
+ * itself, jiti knows only experimental decorators, and ignores that file.
+ *
+ * @param cached returns the result for a key, which has everything on which the result depends
+ */
+export function likeTsc(
+  compile: Transform,
+  cached: (key: string, compute: () => Compiled) => Compiled = (_, compute) => compute(),
+): Transform {
+  return (input) => {
+    const { filename = '', source } = input;
+    const file = posixPath(filename);
+    if (!isTypeScript(file)) return cached(JSON.stringify(input), () => compile(input));
+    const compilation = compilationBeyondTypes(file, source);
+    const output = cached(JSON.stringify([input, compilation]), () => {
+      // Babel reports a syntax error, as it does in every other file.
+      const emitted = compilation && unlessFailed(() => compileBeyondTypes(file, source, compilation));
+      return compile(emitted === undefined ? input : { ...input, source: emitted, ts: false });
+    });
+    return { ...output, code: withoutAliases(file, output.code) };
+  };
+}
+
+/** Replaces each import that `paths` or `baseUrl` resolves with a relative one. */
+function withoutAliases(file: string, code: string): string {
+  return code.replace(BARE_IMPORT, (call, load: string, _quote, specifier: string) => {
+    const target = unlessFailed(() =>
+      aliasedPaths(specifier, file).length === 0 ? undefined : resolveModule(specifier, file, 'import'),
+    );
+    if (target === undefined || target.startsWith('node:') || isInPackage({ file: target })) return call;
+    return `${load}(${JSON.stringify(`./${posix.relative(dirname(file), target)}`)})`;
+  });
+}

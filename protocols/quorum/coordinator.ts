@@ -257,11 +257,11 @@ function answerRead(node: QuorumNode, operation: ReadOperation): void {
   const versions = mergeReplies(node, operation);
   operation.answered = true;
   node.volatile.answered = { ref, key, needed, versions };
-  if (operation.kind === 'get') {
-    const values = versions.map(({ value }) => value).filter((value) => value !== null);
+  const values = versions.map(({ value }) => value).filter((value) => value !== null);
+  if (operation.kind === 'get')
     return node.reply(ref as RequestRef<Quorum, 'get'>, { values, context: contextOf(versions) });
-  }
-  node.reply(ref as RequestRef<Quorum, 'read'>, versions.at(-1)?.value ?? null);
+  if (values.length > 1) return node.fail(ref, 'siblings need a get');
+  node.reply(ref as RequestRef<Quorum, 'read'>, values[0] ?? null);
 }
 
 /**

@@ -175,10 +175,7 @@ export const quorum = defineProtocol<Quorum>({
     leave: { node: 'string' },
   },
   onRequest: {
-    read(node, { ref, args: { key, consistency } }) {
-      if (node.options.versions !== 'timestamps') return node.fail(ref, 'siblings need a get');
-      beginRead(node, { kind: 'read', ref, key, consistency });
-    },
+    read: (node, { ref, args: { key, consistency } }) => beginRead(node, { kind: 'read', ref, key, consistency }),
     write(node, { ref, args: { key, value, consistency } }) {
       if (node.options.versions !== 'timestamps')
         return node.fail(ref, 'without a context nothing is replaced: use put');

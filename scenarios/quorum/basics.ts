@@ -75,7 +75,6 @@ export const minority: ScenarioInput = {
 };
 
 const REFUSED = [
-  { request: 'read', args: { key: 'x' } },
   { request: 'write', args: { key: 'x', value: 1 } },
   { request: 'cas', args: { key: 'x', from: null, to: 1 } },
   { request: 'append', args: { key: 'x', value: 1 } },
@@ -90,7 +89,7 @@ export const refusals: ScenarioInput = {
     'A store that keeps siblings rejects requests it cannot support, such as compare-and-set, append, and writes ' +
     'with no causal context.',
   teaches:
-    'Some requests need a total order of updates, would lose siblings, name an unknown node, or would leave fewer ' +
+    'Some requests need a total order of updates, lack a context, name an unknown node, or would leave fewer ' +
     'than N nodes in the ring. These requests fail immediately and have no effect.',
   options: { ...noBackgroundRepair, versions: 'dotted' },
   until: '500ms',

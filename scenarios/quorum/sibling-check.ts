@@ -1,4 +1,5 @@
 import { groupBy } from '../../base/maps.js';
+import { isObject } from '../../base/objects.js';
 import type { ClientOperation, HistoryFunction } from '../../harness/history/function-check.js';
 import {
   includes,
@@ -15,6 +16,7 @@ import { sameValue } from '../../protocols/parts/values.js';
  * The guarantee of `get` and `put` with dotted versions and R + W > N, checked on the clients' history alone. Each key is a
  * regular register that keeps concurrent values. A put replaces exactly the versions in its context, and a get returns every
  * version that was acknowledged before the get began, unless some put has replaced it. Values must be unique, or null to delete.
+ * A `read` that succeeds is a get that has found at most one value, and has no context.
  */
 
 type Finding = Exclude<ReturnType<HistoryFunction>, string | undefined>;
@@ -37,6 +39,11 @@ interface Written extends Put {
   readonly firstAcknowledged: Put | undefined;
 }
 
+interface Siblings {
+  readonly values: readonly unknown[];
+  readonly context?: CausalContext;
+}
+
 export const regularSiblings: HistoryFunction = (operations) => {
   for (const ofKey of groupBy(operations, ({ key }) => key).values()) {
     const finding = checkKey(ofKey);
@@ -56,7 +63,7 @@ function checkKey(operations: readonly ClientOperation[]): Finding {
     return { ...put, dot, firstBegun: puts.find(replaces), firstAcknowledged: byReturn.find(replaces) };
   });
   const byValue = new Map(puts.filter(({ value }) => value !== null).map((put) => [put.value, put]));
-  for (const get of operations.filter(({ f, outcome }) => f === 'get' && outcome === 'ok')) {
+  for (const get of operations.filter(({ f, outcome }) => (f === 'get' || f === 'read') && outcome === 'ok')) {
     const finding = checkSources(get, byValue) ?? checkVersions(get, written, byValue);
     if (finding !== null) return finding;
   }
@@ -89,10 +96,14 @@ function checkPutReplies(puts: readonly Put[]): Finding {
   return null;
 }
 
+function replyOf({ f, output }: ClientOperation): Siblings {
+  return f === 'read' ? { values: output === null ? [] : [output] } : (output ?? {});
+}
+
 /** Each value comes from a put, and the context covers whatever that put had seen. */
 function checkSources(get: ClientOperation, byValue: ReadonlyMap<unknown, Put>): Finding {
-  const { values, context } = get.output ?? {};
-  if (!Array.isArray(values) || typeof context !== 'object' || context === null)
+  const { values, context } = replyOf(get);
+  if (!Array.isArray(values) || (get.f === 'get' && !isObject(context)))
     return finding(get, 'did not return values and a context');
   if (new Set(values).size < values.length) return finding(get, 'returned a value twice');
   for (const value of values) {
@@ -100,14 +111,14 @@ function checkSources(get: ClientOperation, byValue: ReadonlyMap<unknown, Put>):
     if (put === undefined || put.operation.call > get.return)
       return finding(get, `returned ${value}, which nobody had put`);
     const clock = put.dot === undefined ? put.context : withDot(put.context, put.dot);
-    if (!sameValue(union(context, clock), context))
+    if (context !== undefined && !sameValue(union(context, clock), context))
       return finding(get, `returned ${value} with a context that lacks its version`, put.operation);
   }
   return null;
 }
 
 function checkVersions(get: ClientOperation, written: readonly Written[], byValue: ReadonlyMap<unknown, Put>): Finding {
-  const values: readonly unknown[] = get.output.values;
+  const { values, context: seen = NOTHING_SEEN } = replyOf(get);
   for (const { operation, value, dot, firstBegun, firstAcknowledged } of written) {
     if (values.includes(value)) {
       const sibling = values.map((other) => byValue.get(other)!).find(({ context }) => includes(context, dot));
@@ -121,7 +132,7 @@ function checkVersions(get: ClientOperation, written: readonly Written[], byValu
     if (value === null || mayBeReplaced) continue;
     if (operation.return < get.call)
       return finding(get, `missed ${value}, which was acknowledged and not replaced`, operation);
-    if (includes(get.output.context, dot))
+    if (includes(seen, dot))
       return finding(get, `returned a context that covers ${value}, but not that value`, operation);
   }
   return null;

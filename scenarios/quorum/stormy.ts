@@ -41,6 +41,7 @@ const stormy: ScenarioInput = {
     'This scenario checks the guarantees of an eventually consistent store: intersecting quorums see acknowledged ' +
     'writes, siblings are concurrent, no acknowledged write is lost, and replicas converge after the faults end. ' +
     'Fuzz it with --bug to find the planted bugs.',
+  clients: { ...siblings.clients, operations: [...contextualWorkload.operations, { request: 'read', weight: 1 }] },
   check: { name: 'regular siblings', history: regularSiblings },
 };
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { assertFailsWithoutGuarantee, dropsMessages, swallowsReplies, type Sabotage } from '../../laws/index.js';
+import { altersReplies } from '../../laws/fails-without-guarantee.js';
 import { notCheckedIn, refusalOf, withOptions } from '../checks-of-scenario.js';
 
 it.each([
@@ -23,9 +24,14 @@ it('quorum/stormy-small fails if writes are stored and not acknowledged', () => 
   expect(assertFailsWithoutGuarantee('quorum/stormy-small', swallowsReplies('put'))).toBe('put succeeds');
 });
 
+it.each([null, 1])('quorum/stormy fails if every read gets the reply %s', (constant) => {
+  const sabotage = altersReplies((request, reply) => (request === 'read' ? constant : reply));
+  expect(assertFailsWithoutGuarantee('quorum/stormy', sabotage)).toBe('regular siblings');
+});
+
 it.each<[string, string, Sabotage]>([
   ['minority', 'the QUORUM write is not acknowledged', withOptions({ n: 1, ring: ['n1'] })],
-  ['refusals', 'read is refused', withOptions({ versions: 'timestamps' })],
+  ['refusals', 'write is refused', withOptions({ versions: 'timestamps' })],
   ['read-repair', 'Convergence', dropsMessages('Repair')],
   ['siblings-vectors', 'Monotonic Replicas', withOptions({ versions: 'timestamps' })],
   ['stand-ins', 'c2 is served', withOptions({ suspectMs: 0 })],

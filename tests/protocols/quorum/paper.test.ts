@@ -187,13 +187,23 @@ describe('rejected requests', () => {
     expect(refs.map((ref) => c.node('n1').answerTo(ref)?.kind)).toEqual(['fail', 'fail']);
   });
 
-  it('reads and writes without contexts, unless versions are timestamps', () => {
+  it('writes without contexts, unless versions are timestamps', () => {
     const c = cluster();
-    const refs = c.do('n1', (node) => [
-      node.request('read', { key: 'x' }),
-      node.request('write', { key: 'x', value: 1 }),
-    ]);
-    expect(refs.map((ref) => c.node('n1').answerTo(ref)?.kind)).toEqual(['fail', 'fail']);
+    const ref = c.do('n1', (node) => node.request('write', { key: 'x', value: 1 }));
+    expect(c.node('n1').answerTo(ref)?.kind).toBe('fail');
+  });
+
+  it('a read of a key that has siblings', () => {
+    const c = cluster();
+    const read = () => {
+      const ref = c.do('n3', (node) => node.request('read', { key: 'x' }));
+      c.deliverAll();
+      return c.node('n3').answerTo(ref);
+    };
+    put1(c, 'n1', 'a');
+    expect(read()).toMatchObject({ value: 'a' });
+    put1(c, 'n2', 'b');
+    expect(read()?.kind).toBe('fail');
   });
 });
 

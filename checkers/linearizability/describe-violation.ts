@@ -1,6 +1,8 @@
 import { formatSeconds } from '../../base/format-time.js';
 import type { Operation } from '../history/operation.js';
 import { describe, type AnyModel } from '../models/model.js';
+import { after } from '../models/steps.js';
+import type { PartialOrder } from './search.js';
 import { canonical, sameValue, showExactly, showValue } from '../values.js';
 
 const STATES_SHOWN_MAX = 4;
@@ -18,6 +20,8 @@ export interface Stuck {
   readonly aborted: readonly Operation[];
   /** Returns the result of `possibleStates`. */
   readonly states: () => readonly unknown[];
+  /** The longest legal orders of `part`. */
+  readonly longest: readonly PartialOrder[];
   readonly show: (state: unknown) => string;
   /** True if the operations up to the failing one are linearizable with the effect of this failed one. */
   readonly fitsWith: (failed: Operation) => boolean;
@@ -119,7 +123,7 @@ function noValidPosition(stuck: Stuck): string {
   const { model, failing, show } = stuck;
   const states = stuck.states();
   const object = failing.key === undefined ? 'the state' : showValue(failing.key);
-  if (states.length === 0) return 'cannot be linearized in any order of the other operations';
+  if (states.length === 0) return `cannot be linearized in any order of the other operations${answerInRace(stuck)}`;
   const shown = states.map((state) => show(state));
   const answers = states.flatMap((state) => model.rule(failing.f)?.answer?.(state, failing) ?? []);
   const expected = answers.length === 0 ? '' : `the model ${alternatives(answers, 'answers')}, because `;
@@ -128,6 +132,16 @@ function noValidPosition(stuck: Stuck): string {
   // The description of a refusal already has its verb.
   const verb = describe(model, failing).endsWith(' refused') ? '' : 'failed ';
   return `${verb}with ${showValue(failing.error ?? null)}, but ${found}`;
+}
+
+/** In a race, each of two operations fits as the first. Says how the model would answer the failing one as the second. */
+function answerInRace({ model, failing, longest }: Stuck): string {
+  const rule = model.rule(failing.f);
+  if (rule?.answer === undefined) return '';
+  const order = longest.find(({ state }) => after(model, state, failing).length === 0);
+  const last = order?.operations.at(-1);
+  if (order === undefined || last === undefined) return '';
+  return `; after ${describe(model, last)}, the model ${rule.answer(order.state, failing)}`;
 }
 
 /** The evidence omits a failed operation, although its effect may be the whole bug. Built-in models have other rules. */

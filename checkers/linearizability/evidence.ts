@@ -60,9 +60,9 @@ export function explain(violated: Violated): Evidence {
   };
   return {
     fitsNowhere: failing.id,
-    why: describeViolation({ model, failing, part, all: operations, aborted, states, show, fitsWith }),
+    why: describeViolation({ model, failing, part, all: operations, aborted, states, longest, show, fitsWith }),
     cut,
-    part: part.map((operation) => shown(model, operation, cut)),
+    part: part.map((operation) => shownOperation(model, operation, cut)),
     free: free.map((operation) => ({ id: operation.id, text: describe(model, operation) })),
     minimal,
     longest: longest.map((order) => ({ order: order.operations.map((o) => o.id), state: show(order.state) })),
@@ -139,7 +139,8 @@ function longestOrders(
   return [...byState.values()].sort((a, b) => b.operations.length - a.operations.length).slice(0, LONGEST_SHOWN);
 }
 
-function shown(model: AnyModel, operation: Operation, cut: number): ShownOperation {
+/** Returns an operation as evidence shows it, at the history position `cut`. */
+export function shownOperation(model: AnyModel | undefined, operation: Operation, cut: number): ShownOperation {
   const open = operation.return > cut && operation.return !== Infinity;
   return {
     id: operation.id,

@@ -1,3 +1,5 @@
+import type { Operation } from '../history/operation.js';
+import { shownOperation } from '../linearizability/evidence.js';
 import type { Evidence, KeyVerdict, LinearizabilityResult } from '../linearizability/verdict.js';
 import { counted, showValue } from '../values.js';
 import { drawBars } from './bars.js';
@@ -36,6 +38,14 @@ export function formatVerdict(result: LinearizabilityResult, options: FormatOpti
   // unchecked keys.
   const isExplained = violated.some((key) => key.evidence !== undefined);
   return [...parts, ...(isExplained ? leftOpen(result.keys, paint) : [])].join('\n');
+}
+
+/** Returns the lines of a timeline of some operations, none of which is highlighted. */
+export function formatOperations(operations: readonly Operation[], options: FormatOptions): string[] {
+  if (operations.length === 0) return [];
+  const part = operations.map((operation) => shownOperation(undefined, operation, Infinity));
+  const drawn = { part, cut: Infinity, fitsNowhere: -1, why: '' };
+  return drawBars(drawn, painter(options.colour === true), options.columnsMax ?? COLUMNS_MAX, options.clients);
 }
 
 /** Lists the keys that were left undecided because a violation was found on another key. */

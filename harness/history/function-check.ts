@@ -1,10 +1,11 @@
 import { z } from 'zod';
-import { operationsOf, type Operation, type Workload } from '../../checkers/index.js';
+import { operationsOf, type Judgement, type Operation, type Workload } from '../../checkers/index.js';
 import { OWN_REQUEST, signatureOf } from '../../checkers/history/signature.js';
 import { checkWorkload } from '../../checkers/verdict/check.js';
 import { WorkloadFindings } from '../../checkers/workloads/workload.js';
 import { copyOf } from '../../checkers/history/plain-values.js';
 import { OwnCode } from '../../checkers/models/own-code.js';
+import { formatOperations } from '../../checkers/report/format-verdict.js';
 import { counted } from '../../checkers/values.js';
 import type { History } from '../../engine/index.js';
 import { excerpt } from '../fields/problems.js';
@@ -53,7 +54,7 @@ export const functionCheck: HistoryCheckKind<typeof schema> = {
       isOwnFunction: true,
       signature: signatureOf({}, OWN_REQUEST),
       reads: { names: [], removals: [] },
-      judge: (history) => checkWorkload(history, workload),
+      judge: (history) => withProof(checkWorkload(history, workload), history),
       needsSharedKey: () => false,
       isUpdate: () => true,
       *corruptions(history) {
@@ -66,6 +67,19 @@ export const functionCheck: HistoryCheckKind<typeof schema> = {
     };
   },
 };
+
+/** Adds a timeline of the operations that the function has returned to the text of a violation. */
+function withProof(judgement: Judgement, history: History): Judgement {
+  const ids = new Set(judgement.breaches.flatMap(({ evidence }) => evidence.operations));
+  if (ids.size === 0) return judgement;
+  return {
+    ...judgement,
+    text(options = {}) {
+      const proof = operationsOf(history).filter(({ id }) => ids.has(id));
+      return [judgement.text(options), ...formatOperations(proof, options)].join('\n');
+    },
+  };
+}
 
 function asWorkload(property: string, written: HistoryFunction): Workload {
   const code = new OwnCode('check.history');

@@ -111,6 +111,10 @@ function variablesIn(value: Plain, path: Path, known: readonly string[]): Proble
     return unknownName(name, path, { what: 'variable', owner: 'the workload', known });
   }
   if (typeof value !== 'object' || value === null) return [];
+  // Any other field that begins with `$` may belong to the service, as `$set` does in MongoDB.
+  const misspelled = Object.keys(value).find((name) => name !== ONE_OF && /^\$one[-_ ]?of$/i.test(name));
+  if (misspelled !== undefined)
+    return [{ path: [...path, misspelled], message: `unknown placeholder "${misspelled}"; did you mean "${ONE_OF}"?` }];
   const isValidChoice = (choicesOf(value)?.length ?? 0) > 0 && Object.keys(value).length === 1;
   if (ONE_OF in value && !isValidChoice)
     return [{ path, message: `expected only ${ONE_OF}, with a list of values, got ${excerpt(value)}` }];

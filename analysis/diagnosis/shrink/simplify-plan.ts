@@ -1,3 +1,4 @@
+import { formatPlain } from '../../../engine/content/format-plain.js';
 import { kindOf } from '../../../engine/faults/fault.js';
 import { hasTarget, targetOf } from '../../../engine/faults/target-key.js';
 import type { ClientsConfig, Fault, Micros } from '../../../engine/index.js';
@@ -139,6 +140,9 @@ function fewerClients(plan: RunPlan): RunPlan[] {
     (a, b) => Number(a.slice(1)) - Number(b.slice(1)),
   );
   if (names.every((name, i) => name === `c${i + 1}`) && names.length <= 1) return [];
+  // With `acquire { owner: c2 }` from c1, the failure may remain, but would look like a misuse of the service.
+  const words = new Set(script.flatMap(({ args }) => formatPlain(args, Infinity).split(/\W+/)));
+  if (names.some((name) => words.has(name))) return [];
   const renamed = (nameOf: (name: string) => string): RunPlan =>
     edit(plan, (draft) => {
       if (draft.clients !== undefined) draft.clients.count = new Set(names.map(nameOf)).size;

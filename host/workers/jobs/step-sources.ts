@@ -20,8 +20,13 @@ export function withSourceFiles(links: readonly ChainLink[]): ChainLink[] {
   };
   return links.map((link) => {
     if (link.source === undefined) return link;
-    const { handler, statement } = link.source;
-    const source = { handler, ...inSource(link.source), ...(statement && { statement: inSource(statement) }) };
+    const { handler, statement, caller } = link.source;
+    const source = {
+      handler,
+      ...inSource(link.source),
+      ...(statement && { statement: inSource(statement) }),
+      ...(caller && { caller: inSource(caller) }),
+    };
     return { ...link, source };
   });
 }

@@ -4,7 +4,7 @@ import { idleTimes, planWithout } from '../../../analysis/diagnosis/shrink/idle-
 import { asNetworkSetting } from '../../../analysis/diagnosis/shrink/merged-links.js';
 import { nearbyPlan, randomSubplan, type Constraints } from '../../../analysis/diagnosis/shrink/nearby-plans.js';
 import { fewerNodes } from '../../../analysis/diagnosis/shrink/node-names.js';
-import { simplerClients } from '../../../analysis/diagnosis/shrink/simplify-plan.js';
+import { FINE_SIMPLIFICATIONS, simplerClients } from '../../../analysis/diagnosis/shrink/simplify-plan.js';
 import type { RunPlan } from '../../../harness/index.js';
 
 const plan: RunPlan = {
@@ -100,4 +100,20 @@ it('generates smaller random subplans that leave nodes with a special role uncha
   expect(new Set(parts.map(({ nodes }) => nodes))).toEqual(new Set([2, 3, 4]));
   const crashed = parts.flatMap(({ faults }) => faults!.flatMap((fault) => (fault.do === 'crash' ? [fault.whom] : [])));
   expect(new Set(crashed)).toEqual(new Set(['n1']));
+});
+
+it('merges clients, unless their names are arguments', () => {
+  const clientsIn = (ownerOf: (client: string) => string): string[] => {
+    const script = ['c1', 'c2'].map((client) => ({
+      at: 0,
+      client,
+      request: 'acquire',
+      args: { owner: ownerOf(client) },
+    }));
+    const simpler = FINE_SIMPLIFICATIONS.flatMap((simplify) => simplify({ ...plan, script }, []));
+    return [...new Set(simpler.map((one) => one.script!.map(({ client }) => client).join()))].sort();
+  };
+  expect(clientsIn(() => 'anyone')).toEqual(['c1,c1', 'c1,c2']);
+  expect(clientsIn((client) => client)).toEqual(['c1,c2']);
+  expect(clientsIn((client) => `user/${client}`)).toEqual(['c1,c2']);
 });

@@ -213,3 +213,13 @@ it('the evidence names a failed request only if its effect explains the reply', 
   expect(why(5)).toContain('it would fit if add {"value":3}, which failed with full, had taken effect');
   expect(why(6)).not.toContain('would fit');
 });
+
+it('the evidence of a race has the answer that the model gives to the second request', () => {
+  const book = (seat: { isFree: boolean }): string => (seat.isFree ? ((seat.isFree = false), 'booked') : 'taken');
+  const seat = defineModel({ init: () => ({ isFree: true }), requests: { book } });
+  const [call1, end1, call2, end2] = serial([1, 'book', 'ann', 'booked'], [2, 'book', 'bob', 'booked']);
+  const race = [call1!, call2!, end1!, end2!].map((event, index) => ({ ...event, index }));
+  expect(linearizable(race, seat, { evidence: true }).keys[0]!.evidence!.why).toContain(
+    'after book {"value":"ann"} → booked, the model replies taken',
+  );
+});

@@ -157,9 +157,24 @@ describe('a function of the history', () => {
     expect(runWith(() => null).verdict).toBe('undecided');
   });
 
+  it('has its proof drawn', () => {
+    const { judgement } = runWith((operations) => ({ message: 'wrong', operations: operations.slice(1, 3) }));
+    const bars = judgement!.text({}).split('\n').slice(2);
+    expect(bars).toEqual([
+      expect.stringContaining('take {"order":2} →'),
+      expect.stringContaining('take {"order":3} →'),
+    ]);
+  });
+
   it.each([
     [(operations) => operations[0].nothing.here, /own-models\.test\.ts:\d+:\d+: check\.history throws TypeError/],
     [async () => null, 'of check.history returned a promise'],
     [() => ({ message: 'wrong', operations: [3] }), 'check.history returned'],
   ])('is refused for a mistake', (history, message) => expect(() => runWith(history)).toThrow(message));
+});
+
+it('a misspelled $oneOf is refused, whereas another field may begin with $', () => {
+  const withArgs = (args: object) => () => scenarioOf({ take }, [{ request: 'take', args }], { history: () => null });
+  expect(withArgs({ currency: { $oneof: ['EUR', 'USD'] } })).toThrow('did you mean "$oneOf"?');
+  expect(withArgs({ update: { $set: ['EUR'] } })).not.toThrow();
 });

@@ -1,6 +1,7 @@
 import { clone } from '../../../../engine/index.js';
 import { framesOf, type StackFrame } from '../../../../base/stack-frames.js';
 import type { Fact } from './fact.js';
+import type { RecordedStep } from './recorded-steps.js';
 import type { ChainLink } from '../narrator.js';
 import { stackOfWatchedCall, watchCall, type Access, type Execution, type RunFacts } from './watched-call.js';
 import type { Focus, SourcePosition } from './source-position.js';
@@ -112,13 +113,29 @@ export function withSource(link: ChainLink, facts: readonly Fact[], run: RunFact
     return fact.paths === undefined ? own[0] : own.at(-1);
   });
   const access = ofFacts.find((found) => found !== undefined) ?? accesses.findLast(({ kind }) => kind === 'write');
-  const statement = access && handlerFrames(access).at(-1);
+  const frames = access === undefined ? [] : handlerFrames(access);
+  const statement = frames.at(-1);
+  const caller = statement !== undefined && isSharedHelper(statement, step) ? frames.at(-2) : undefined;
   const source = {
     handler: step.title,
     ...positionOf(handler),
     ...(statement && { statement: positionOf(statement) }),
+    ...(caller && { caller: positionOf(caller) }),
   };
   return { ...link, source };
+}
+
+/** A shrunk run takes few of the paths to a helper, so its callers are counted in the text of the handlers. */
+function isSharedHelper({ function: qualified = '' }: StackFrame, { protocol }: RecordedStep): boolean {
+  const name = /[\w$]+$/.exec(qualified)?.[0].replaceAll('$', '\\$');
+  if (name === undefined) return false;
+  // A compiler may turn the call of an imported function into `(0, _module.name)(…)`.
+  const call = new RegExp(`(?<![.\\w$])${name}\\(|\\.${name}\\)\\(`);
+  const { onRequest, onMessage, onTimer, onResult } = protocol;
+  const handlers = [onRequest, onMessage, onTimer, onResult].flatMap((kind) => Object.values(kind ?? {}) as unknown[]);
+  // A handler's own text begins with its name.
+  const bodies = handlers.map((handler) => String(handler).replace(/^[^(]*\(/, ''));
+  return bodies.filter((body) => call.test(body)).length > 1;
 }
 
 export function positionOf({ file, line, column }: Omit<SourcePosition, 'code'>): SourcePosition {

@@ -20,6 +20,8 @@ export interface StepSource extends SourcePosition {
    * calls.
    */
   readonly statement?: SourcePosition;
+  /** If that statement is in a helper that several handlers use: the line that called the helper. */
+  readonly caller?: SourcePosition;
 }
 
 /** The part of a step whose line is wanted. Without any field, it is the line that best stands for the step. */
@@ -41,10 +43,16 @@ export interface Focus {
   readonly mentions?: RegExp;
 }
 
-/** Formats the handler's position, followed by that of the statement if it differs: `raft.ts:80 → log.ts:12`. */
-export function sourceText({ file, line, statement }: StepSource): string {
-  if (statement === undefined || (statement.file === file && statement.line === line)) return `${file}:${line}`;
+/** Formats the handler's position, followed by those of the caller and the statement: `raft.ts:80 → :95 → log.ts:12`. */
+export function sourceText({ file, line, caller, statement }: StepSource): string {
   const folder = file.replace(/[^\\/]*$/, '');
-  const other = statement.file.startsWith(folder) ? statement.file.slice(folder.length) : statement.file;
-  return `${file}:${line} → ${statement.file === file ? '' : other}:${statement.line}`;
+  let text = `${file}:${line}`;
+  let last: SourcePosition = { file, line };
+  for (const next of [caller, statement]) {
+    if (next === undefined || (next.file === last.file && next.line === last.line)) continue;
+    const other = next.file.startsWith(folder) ? next.file.slice(folder.length) : next.file;
+    text += ` → ${next.file === last.file ? '' : other}:${next.line}`;
+    last = next;
+  }
+  return text;
 }

@@ -1,6 +1,5 @@
 import { formatSeconds } from '../../../../base/format-time.js';
 import { groupBy } from '../../../../base/maps.js';
-import type { TraceEvent } from '../../../../engine/index.js';
 import { valueAt } from '../../../../engine/trace/changes.js';
 import { mostRelevant, type Finding } from '../data-flow/backward-search.js';
 import { withSource } from '../data-flow/call-site.js';
@@ -14,6 +13,7 @@ import type { RunFacts } from '../data-flow/watched-call.js';
 import { countOf } from '../fewer-links.js';
 import { linkOf, type ChainLink } from '../narrator.js';
 import type { Candidate, Witness } from '../record/run-record.js';
+import { companionsOf, racingWrites } from './companions.js';
 import { missedLink, stepLink } from './finding-in-words.js';
 import { routineLinks } from './routine-links.js';
 import { StoryFaults } from './story-faults.js';
@@ -47,8 +47,9 @@ export function handlerCandidates(traced: TracedFailure, witnesses: readonly Wit
   const named = namedSteps(symptoms);
   const inputs = symptoms.faultyReply === undefined ? [] : replyInputs(symptoms.faultyReply, history, runFacts);
   const evident = [...symptoms.visible, ...named, ...witnesses.flatMap(({ event }) => history.stepAt(event.id) ?? [])];
-  const required = [...evident, ...inputs.map(({ step }) => step)];
-  const ofInputs = inputs.map((fact) => ({ fact, weight: INPUT_WEIGHT }));
+  const racing = symptoms.isLiveness ? [] : racingWrites(symptoms.visible, history);
+  const required = [...evident, ...[...inputs, ...racing].map(({ step }) => step)];
+  const ofInputs = [...inputs, ...racing].map((fact) => ({ fact, weight: INPUT_WEIGHT }));
   const byWeight = [...leads, ...ofInputs].sort((a, b) => b.weight - a.weight);
   const ranked = mostRelevant([...leadsOf(witnesses, traced), ...byWeight], symptoms, history, FINDINGS_MAX, required);
   const prominent = ranked.slice(0, Math.max(PROMINENT_MAX, new Set(required).size));
@@ -70,9 +71,10 @@ export function handlerCandidates(traced: TracedFailure, witnesses: readonly Wit
   // A full story omits the last candidates. If something never happens, a step that does nothing may be the reason.
   const isIdle = (finding: Finding): boolean => !symptoms.isLiveness && changesNothing(finding, history);
   const byEffect = ranked.toSorted((a, b) => Number(isIdle(a)) - Number(isIdle(b)));
-  return Array.from(new Set([...essential, ...byEffect]), (finding) => ({
+  const inOrder = [...new Set([...essential, ...byEffect])];
+  return inOrder.map((finding, i) => ({
     isEssential: essential.has(finding),
-    describe: () => [finding, ...companionOf(finding, ranked, history)].map(describe),
+    describe: () => [finding, ...companionsOf(finding, inOrder.slice(0, i), ranked, history)].map(describe),
   }));
 }
 
@@ -115,20 +117,6 @@ function changesNothing(finding: Finding, history: StepHistory): boolean {
 
 function stepsAmong(findings: readonly Finding[]): RecordedStep[] {
   return findings.flatMap((finding) => ('step' in finding ? finding.step : []));
-}
-
-/** Returns the step that handled an earlier copy of a message, or that relied on a missing one. */
-function companionOf(finding: Finding, ranked: readonly Finding[], history: StepHistory): Finding[] {
-  const step =
-    'step' in finding ? history.firstTransmission(finding.step) : durableSender(finding.missed.send, history);
-  if (step === undefined) return [];
-  return [ranked.find((one) => 'step' in one && one.step === step) ?? { step, facts: [behaviourFact(step)] }];
-}
-
-/** A step that stores something as it sends a message may count on its arrival, as a queue does that removes a job. */
-function durableSender(send: TraceEvent, history: StepHistory): RecordedStep | undefined {
-  const sender = history.causeOf(send);
-  return sender && history.changedBy(sender).some(([half]) => half === 'durable') ? sender : undefined;
 }
 
 /** In a liveness failure, the last of many like steps at a node, for messages of one sender, stands for all of them. */

@@ -1,3 +1,4 @@
+import type { SourcePosition, StepSource } from '../data-flow/source-position.js';
 import { differingConfigurations } from '../facts/membership-changes.js';
 import { mergeParallel, withFirstTime } from '../fewer-links.js';
 import { linkOf, type ChainLink } from '../narrator.js';
@@ -77,8 +78,13 @@ function withNote(link: ChainLink, witnesses: readonly Witness[]): ChainLink {
   const effects = new Set(others.flatMap(({ effect }) => effect ?? []));
   if (note === undefined && effects.size === 0) return link;
   const stage = own.findLast((witness) => witness.stage !== undefined)?.stage;
-  const source = link.source && stage?.position && { ...link.source, statement: stage.position };
+  const source = link.source && stage?.position && withStatement(link.source, stage.position);
   const noted = [link.did, note].filter(Boolean).join(', ');
   const did = [noted, ...effects].filter(Boolean).join('; ');
   return linkOf({ ...link, did, ...(stage && { stage: stage.name }), ...(source && { source }) });
+}
+
+/** The caller belongs to the statement that is replaced. */
+function withStatement({ caller: _, ...source }: StepSource, statement: SourcePosition): StepSource {
+  return { ...source, statement };
 }

@@ -36,7 +36,7 @@ export function auditMachine<State>(
         copied: init(operation.key),
       }));
       const direct = answerText(request.run(pair.direct, operation));
-      const { answer, next } = request.execute(pair.copied, operation);
+      const { answer, next } = request.runOnCopy(pair.copied, operation);
       pair.copied = next;
       if (direct === answer && identity(pair.direct) === identity(next)) continue;
       const difference =

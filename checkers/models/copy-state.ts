@@ -1,8 +1,5 @@
 import { isObject } from '../../base/objects.js';
-import { kindOfPart } from './state-text.js';
-
-/** Returns the keys of a record or a map, or the members of a set, in another order. It may change its argument. */
-export type Reordering = (keys: unknown[]) => unknown[];
+import { kindOfPart, reordered, type Reordering } from './state-text.js';
 
 /**
  * Returns a copy of a model's state that behaves like the original. It keeps the order of collections, shared objects and
@@ -44,7 +41,7 @@ class StateCopier {
   }
 
   private copyRecord(record: Fields): Fields {
-    const names = this.keysOf(Object.keys(record)) as string[];
+    const names = reordered(Object.keys(record), this.reorder) as string[];
     const copy =
       this.reorder === undefined ? { ...record } : Object.fromEntries(names.map((name) => [name, record[name]]));
     if (Object.getPrototypeOf(record) === null) Object.setPrototypeOf(copy, null);
@@ -62,18 +59,14 @@ class StateCopier {
 
   private copyMap(map: Map<unknown, unknown>): Map<unknown, unknown> {
     const copy = this.remember(map, new Map<unknown, unknown>());
-    for (const key of this.keysOf([...map.keys()])) copy.set(this.copy(key), this.copy(map.get(key)));
+    for (const key of reordered([...map.keys()], this.reorder)) copy.set(this.copy(key), this.copy(map.get(key)));
     return copy;
   }
 
   private copySet(set: Set<unknown>): Set<unknown> {
     const copy = this.remember(set, new Set<unknown>());
-    for (const member of this.keysOf([...set])) copy.add(this.copy(member));
+    for (const member of reordered([...set], this.reorder)) copy.add(this.copy(member));
     return copy;
-  }
-
-  private keysOf(keys: unknown[]): unknown[] {
-    return this.reorder === undefined || keys.some(isObject) ? keys : this.reorder(keys);
   }
 
   private frozenLike(original: object, copy: object): object {

@@ -2,9 +2,9 @@ import { isObject } from '../../base/objects.js';
 import { DEFAULT_BUDGET, type Budget } from '../budget.js';
 import type { Verdict } from '../linearizability/verdict.js';
 import { compareText } from '../values.js';
-import { copyState, type Reordering } from './copy-state.js';
-import { modelFrom, type AnyModel, type OperationRule } from './model.js';
-import { stateText } from './state-text.js';
+import { copyState } from './copy-state.js';
+import { isPure, modelFrom, type AnyModel, type OperationRule } from './model.js';
+import { stateText, UncopyablePart, type Reordering } from './state-text.js';
 
 /*
  * The order of a collection is part of a state, which is costly for a machine that never uses it. If 50 pairs of
@@ -19,7 +19,7 @@ interface SearchOptions {
 /** The budget of the first search. It suffices for a short history, and for most that are linearizable. */
 const FIRST_BUDGET = { steps: 2_000, stepsPerEvent: 10, memoryBytes: 1_000_000, memoryBytesPerEvent: 2_000 };
 
-const sorted: Reordering = (keys) => keys.sort((a, b) => compareText(stateText(a), stateText(b)));
+const sorted: Reordering = (keys) => keys.sort((a, b) => compareText(String(a), String(b)));
 const OTHER_ORDERS: readonly Reordering[] = [(keys) => keys.reverse(), (keys) => [...keys.splice(1), ...keys]];
 
 /** Ends a search whose machine has turned out to depend on the order of a collection. */
@@ -27,7 +27,7 @@ class OrderMatters extends Error {}
 
 /**
  * Runs a check. If a machine has too many states that differ only in the order of their collections, the check treats
- * those as one. It then also runs every step with other orders, and starts again if that changes a reply or an effect.
+ * those as one. It then also runs every step with another order, and starts again if that changes a reply or an effect.
  *
  * @param events the length of the history
  */
@@ -48,11 +48,12 @@ export function withFewestStates<Options extends SearchOptions, Result extends {
 
 /** Runs a check that treats a machine's states as equal if they differ only in order. Returns undefined if they are not. */
 export function unlessOrderMatters<Result>(model: AnyModel, check: (model: AnyModel) => Result): Result | undefined {
-  const rules = Object.entries(model.operations).map(([f, rule]) => [f, withOtherOrders(rule)] as const);
+  const rules = Object.entries(model.operations).map(([f, rule]) => [f, withOtherOrders(model, rule)] as const);
   try {
     return check(modelFrom({ ...model, identity: unorderedText, operations: Object.fromEntries(rules) }));
   } catch (error) {
-    if (error instanceof OrderMatters) return undefined;
+    // The exact search says where a state is not plain data.
+    if (error instanceof OrderMatters || error instanceof UncopyablePart) return undefined;
     throw error;
   }
 }
@@ -87,21 +88,23 @@ const unorderedTexts = new WeakMap<object, string>();
 
 function unorderedText(state: unknown): string {
   if (!isObject(state)) return stateText(state);
-  if (!unorderedTexts.has(state)) unorderedTexts.set(state, stateText(copyState(state, sorted)));
+  if (!unorderedTexts.has(state)) unorderedTexts.set(state, stateText(state, sorted));
   return unorderedTexts.get(state)!;
 }
 
-function withOtherOrders(rule: OperationRule<unknown>): OperationRule<unknown> {
+function withOtherOrders(model: AnyModel, rule: OperationRule<unknown>): OperationRule<unknown> {
+  let steps = 0;
   return {
     ...rule,
     step(state, operation) {
-      const effectIn = (variant: unknown): string => {
-        const { answer, next } = rule.execute!(variant, operation);
-        return `${answer} ${unorderedText(next)}`;
-      };
-      const effect = effectIn(state);
-      if (OTHER_ORDERS.some((order) => effectIn(copyState(state, order)) !== effect)) throw new OrderMatters();
-      return rule.step(state, operation);
+      const next = copyState(state);
+      const otherNext = copyState(state, OTHER_ORDERS[steps++ % OTHER_ORDERS.length]);
+      const { answer, isLegal } = rule.execute!(next, operation);
+      if (rule.execute!(otherNext, operation).answer !== answer) throw new OrderMatters();
+      if (!isLegal) return [];
+      if (unorderedText(otherNext) !== unorderedText(next)) throw new OrderMatters();
+      // The exact step refuses a read that changes the state.
+      return isPure(model, operation) ? rule.step(state, operation) : [next];
     },
   };
 }

@@ -83,7 +83,10 @@ export class MachineRequest<State> {
         return this.fits(execution, operation) ? [this.stateAfter(execution, state, copy)] : [];
       },
       stepInPlace: (state, operation) => (this.fits(this.run(state, operation), operation) ? [state] : []),
-      execute: (state, operation) => this.execute(state, operation),
+      execute: (state, operation) => {
+        const execution = this.run(state, operation);
+        return { answer: answerText(execution), isLegal: this.fits(execution, operation) };
+      },
       answer: (state, operation) => {
         const { returned, refusal } = this.run(copyState(state), operation);
         return refusal === undefined ? `replies ${showExactly(encodePlain(returned))}` : `refuses (${refusal})`;
@@ -92,8 +95,8 @@ export class MachineRequest<State> {
     };
   }
 
-  /** See `OperationRule.execute`. */
-  execute(state: State, operation: Operation): { readonly answer: string; readonly next: State } {
+  /** Runs the request as a search does, whatever result the operation has. */
+  runOnCopy(state: State, operation: Operation): { readonly answer: string; readonly next: State } {
     const copy = copyState(state);
     const execution = this.run(copy, operation);
     return { answer: answerText(execution), next: this.stateAfter(execution, state, copy) };

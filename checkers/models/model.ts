@@ -46,11 +46,11 @@ export interface OperationRule<State> {
    */
   stepInPlace?(state: State, operation: Operation): readonly State[];
   /**
-   * Runs a request of a state machine, whatever result the operation has. Equal answers have equal strings.
+   * Runs a request of a state machine in place. Equal answers have equal strings.
    *
    * @internal
    */
-  execute?(state: State, operation: Operation): { readonly answer: string; readonly next: State };
+  execute?(state: State, operation: Operation): { readonly answer: string; readonly isLegal: boolean };
   /**
    * The first step of an *interval-sequential* operation (Castañeda, Rajsbaum and Raynal, JACM 2018). The operation
    * starts with `begin` and ends with `step`, and other operations may take effect in between. Like `step`, it returns

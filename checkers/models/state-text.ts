@@ -6,6 +6,14 @@ export class UncopyablePart extends Error {
   path = '';
 }
 
+/** Returns the keys of a record or a map, or the members of a set, in another order. It may change its argument. */
+export type Reordering = (keys: unknown[]) => unknown[];
+
+/** Applies a reordering, unless a key is an object. */
+export function reordered(keys: unknown[], reorder: Reordering | undefined): unknown[] {
+  return reorder === undefined || keys.some(isObject) ? keys : reorder(keys);
+}
+
 /**
  * Returns a string that identifies a model's state. Unlike `canonical`, it has everything that the model's code can
  * observe: the order of fields, maps and sets, shared objects, holes, and `-0`. An object that has occurred before is
@@ -13,8 +21,8 @@ export class UncopyablePart extends Error {
  *
  * @throws UncopyablePart unless the state is plain data
  */
-export function stateText(state: unknown): string {
-  return textOf(state, new Map());
+export function stateText(state: unknown, reorder?: Reordering): string {
+  return new StateWriter(reorder).textOf(state);
 }
 
 /** Classifies an object in a state. `numbers` is a typed array, and a subclass of `Map` is an `instance`. */
@@ -29,29 +37,78 @@ export function kindOfPart(value: object): 'record' | 'list' | 'map' | 'set' | '
   return value instanceof Set ? 'set' : 'instance';
 }
 
-/** The number of each object, in the order of their first occurrences. */
-type Numbers = Map<object, number>;
+class StateWriter {
+  /** The number of each object, in the order of their first occurrences. */
+  private readonly numbers = new Map<object, number>();
 
-function textOf(value: unknown, numbers: Numbers): string {
-  if (!isObject(value)) return scalarText(value);
-  const number = numbers.get(value);
-  if (number !== undefined) return `@${number}`;
-  numbers.set(value, numbers.size);
-  switch (kindOfPart(value)) {
-    case 'record':
-      return marksOf(value) + recordText(value, numbers);
-    case 'list':
-      return marksOf(value) + listText(value as unknown[], numbers);
-    case 'map':
-      refuseFields(value, 'a map');
-      return `Map{${Array.from(value as Map<unknown, unknown>, (entry) => entryText(entry, numbers)).join()}}`;
-    case 'set':
-      refuseFields(value, 'a set');
-      return `Set{${Array.from(value as Set<unknown>, (member, i) => partText(member, i, numbers)).join()}}`;
-    case 'numbers':
-      return `${value.constructor.name}[${(value as Uint8Array).join()}]`;
-    case 'instance':
-      throw new UncopyablePart(`an instance of the class ${value.constructor?.name}`);
+  constructor(private readonly reorder: Reordering | undefined) {}
+
+  textOf(value: unknown): string {
+    if (!isObject(value)) return scalarText(value);
+    const number = this.numbers.get(value);
+    if (number !== undefined) return `@${number}`;
+    this.numbers.set(value, this.numbers.size);
+    switch (kindOfPart(value)) {
+      case 'record':
+        return marksOf(value) + this.recordText(value);
+      case 'list':
+        return marksOf(value) + this.listText(value as unknown[]);
+      case 'map':
+        return this.mapText(value as Map<unknown, unknown>);
+      case 'set':
+        return this.setText(value as Set<unknown>);
+      case 'numbers':
+        return `${value.constructor.name}[${(value as Uint8Array).join()}]`;
+      case 'instance':
+        throw new UncopyablePart(`an instance of the class ${value.constructor?.name}`);
+    }
+  }
+
+  private recordText(record: object): string {
+    const [symbol] = Object.getOwnPropertySymbols(record);
+    if (symbol !== undefined) throw new UncopyablePart(`a record with the hidden field ${String(symbol)}`);
+    const fields = (reordered(Object.getOwnPropertyNames(record), this.reorder) as string[]).map((name) => {
+      const field = Object.getOwnPropertyDescriptor(record, name)!;
+      if (field.enumerable !== true) throw new UncopyablePart(`a record with the hidden field ${name}`);
+      if (!('value' in field)) throw new UncopyablePart(`a record with the accessor ${name}`);
+      return `${JSON.stringify(name)}:${this.partText(field.value, name)}`;
+    });
+    return `{${fields.join()}}`;
+  }
+
+  private listText(list: readonly unknown[]): string {
+    // Names come after all indices.
+    const last = Object.keys(list).at(-1);
+    if (last !== undefined && !/^\d+$/.test(last)) throw new UncopyablePart(`a list with the field ${last}`);
+    const items = list.map((item, i) => this.partText(item, i));
+    // A hole joins as an empty string, so a final one needs a comma.
+    const endsWithHole = list.length > 0 && !(list.length - 1 in list);
+    return `[${items.join()}${endsWithHole ? ',' : ''}]`;
+  }
+
+  private mapText(map: ReadonlyMap<unknown, unknown>): string {
+    refuseFields(map, 'a map');
+    const entries = reordered([...map.keys()], this.reorder).map((key) => {
+      const keyText = this.textOf(key);
+      return `${keyText}=>${this.partText(map.get(key), `get(${keyText})`)}`;
+    });
+    return `Map{${entries.join()}}`;
+  }
+
+  private setText(set: ReadonlySet<unknown>): string {
+    refuseFields(set, 'a set');
+    const members = reordered([...set], this.reorder).map((member, i) => this.partText(member, i));
+    return `Set{${members.join()}}`;
+  }
+
+  private partText(part: unknown, name: string | number): string {
+    try {
+      return this.textOf(part);
+    } catch (error) {
+      const step = typeof name === 'number' ? `[${name}]` : `.${name}`;
+      if (error instanceof UncopyablePart) error.path = step + error.path;
+      throw error;
+    }
   }
 }
 
@@ -67,43 +124,7 @@ function scalarText(value: unknown): string {
   return Object.is(value, -0) ? '-0' : String(value);
 }
 
-function recordText(record: object, numbers: Numbers): string {
-  const fields = Reflect.ownKeys(record).map((name) => {
-    const field = Object.getOwnPropertyDescriptor(record, name)!;
-    if (typeof name === 'symbol' || field.enumerable !== true)
-      throw new UncopyablePart(`a record with the hidden field ${String(name)}`);
-    if (!('value' in field)) throw new UncopyablePart(`a record with the accessor ${name}`);
-    return `${JSON.stringify(name)}:${partText(field.value, name, numbers)}`;
-  });
-  return `{${fields.join()}}`;
-}
-
-function listText(list: readonly unknown[], numbers: Numbers): string {
-  // Names come after all indices.
-  const last = Object.keys(list).at(-1);
-  if (last !== undefined && !/^\d+$/.test(last)) throw new UncopyablePart(`a list with the field ${last}`);
-  const items = list.map((item, i) => partText(item, i, numbers));
-  // A hole joins as an empty string, so a final one needs a comma.
-  const endsWithHole = list.length > 0 && !(list.length - 1 in list);
-  return `[${items.join()}${endsWithHole ? ',' : ''}]`;
-}
-
-function entryText([key, value]: readonly [unknown, unknown], numbers: Numbers): string {
-  const keyText = textOf(key, numbers);
-  return `${keyText}=>${partText(value, `get(${keyText})`, numbers)}`;
-}
-
 function refuseFields(collection: object, what: string): void {
   const [name] = Object.keys(collection);
   if (name !== undefined) throw new UncopyablePart(`${what} with the field ${name}`);
-}
-
-function partText(part: unknown, name: string | number, numbers: Numbers): string {
-  try {
-    return textOf(part, numbers);
-  } catch (error) {
-    if (error instanceof UncopyablePart)
-      error.path = (typeof name === 'number' ? `[${name}]` : `.${name}`) + error.path;
-    throw error;
-  }
 }

@@ -11,6 +11,7 @@ import { smallHeapError, startThread } from '../../workers/pool/start-thread.js'
 import { serializeError } from '../../workers/pool/serialize-error.js';
 import { ShareOfProcess, StepWatch, threadUsage } from '../../workers/pool/thread-time.js';
 import {
+  IN_CHECK,
   WATCHED_CALLS,
   type InputRead,
   type SearchReply,
@@ -79,7 +80,8 @@ export class SearchThread {
   }
 
   private running(): string | undefined {
-    return WATCHED_CALLS[Atomics.load(this.progress, SHARED.handler) - 1]?.[1];
+    const handler = Atomics.load(this.progress, SHARED.handler);
+    return handler === IN_CHECK ? "a function of the check's model" : WATCHED_CALLS[handler - 1]?.[1];
   }
 
   private explain(error: Error): Error {

@@ -11,11 +11,18 @@ import { ReadRecorder } from '../../input/loading/read-recorder.js';
 import { recordVariables } from '../../input/loading/variable-reads.js';
 import { watchAmbientCalls } from '../../workers/pool/ambient-calls.js';
 import { LOADING, SHARED } from '../../workers/pool/jobs.js';
+import { watchOwnCode } from '../../workers/pool/own-code-watch.js';
 import { restrictProcess } from '../../workers/pool/protocol-process.js';
 import { serializeError } from '../../workers/pool/serialize-error.js';
 import { threadId } from '../../workers/pool/thread-time.js';
 import { diagnosticsOf, loadModel, loadOutline, type ModelSource } from './load-model.js';
-import { WATCHED_CALLS, type SearchReply, type SearchRequest, type SearchWorkerData } from './worker-protocol.js';
+import {
+  IN_CHECK,
+  WATCHED_CALLS,
+  type SearchReply,
+  type SearchRequest,
+  type SearchWorkerData,
+} from './worker-protocol.js';
 
 /** Stop while the heap still has room for a checkpoint. */
 const HEAP_FRACTION_MAX = 0.7;
@@ -29,6 +36,8 @@ restrictProcess(
   () => progress[SHARED.handler] !== 0,
   () => {},
 );
+
+watchOwnCode(progress, () => IN_CHECK);
 
 const ambient: string[] = [];
 watchAmbientCalls(progress, (warning) => ambient.push(warning));

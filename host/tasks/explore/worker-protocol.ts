@@ -55,3 +55,6 @@ export const WATCHED_CALLS = [
   ['unmetGoals', 'a liveness goal'],
   ['verify', 'a handler, an invariant or a goal'],
 ] as const;
+
+/** The value of `SHARED.handler` while a user's sequential model runs within one of those calls. */
+export const IN_CHECK = WATCHED_CALLS.length + 1;

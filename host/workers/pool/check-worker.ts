@@ -2,6 +2,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { serializeError } from './serialize-error.js';
 import { executeCheck } from '../jobs/check-job.js';
 import { SHARED, type Job, type WorkerMessage } from './jobs.js';
+import { announcingKeys } from './announcing-keys.js';
 import { watchOwnCode } from './own-code-watch.js';
 import { threadId } from './thread-time.js';
 
@@ -15,7 +16,7 @@ const port = parentPort!;
 const post = (message: WorkerMessage): void => port.postMessage(message);
 
 Atomics.store(progress, SHARED.thread, threadId());
-watchOwnCode(progress, post);
+watchOwnCode(progress, announcingKeys(post));
 port.on('message', (job: Extract<Job, { kind: 'check' }>) => {
   executeCheck(job, () => Atomics.load(progress, SHARED.stop) === 1).then(
     (result) => post({ type: 'result', result }),

@@ -1,12 +1,12 @@
 import type { HostServices } from '../../../engine/index.js';
-import { isProgramStep } from '../../../engine/programs/step-name.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { executeRun } from '../jobs/run-job.js';
 import { loadScenario } from '../../input/loading/load.js';
 import { locateFrame } from '../../input/loading/user-sources.js';
 import { toolActivity } from '../../../base/node/tool-activity.js';
 import { coverageIdOf } from '../code-coverage/measured-job.js';
-import { LOADING, PROGRAM_KEYS, SHARED, type Job, type WorkerMessage } from './jobs.js';
+import { announcingKeys } from './announcing-keys.js';
+import { LOADING, SHARED, type Job, type WorkerMessage } from './jobs.js';
 import { awaitLateHandlers } from './late-handlers.js';
 
 /**
@@ -37,18 +37,7 @@ export function jobContext(
   post: JobContext['post'],
   clock: Pick<HostServices, 'now'>,
 ): JobContext {
-  // Each handler's name is sent to the main thread only once, because sending a message takes as long as dozens of
-  // simulation steps.
-  const handlerKeys = new Map<string, number>();
-  const keyOf = (handler: string): number => {
-    let key = handlerKeys.get(handler);
-    if (key === undefined) {
-      key = handlerKeys.size + 1 + (isProgramStep(handler) ? PROGRAM_KEYS : 0);
-      handlerKeys.set(handler, key);
-      post({ type: 'announce', key, handler });
-    }
-    return key;
-  };
+  const keyOf = announcingKeys(post);
   let watched = 0;
   toolActivity.subscribe((isBuilding) => {
     watched = Atomics.exchange(progress, SHARED.handler, isBuilding ? 0 : watched);

@@ -58,9 +58,10 @@ export class JobWatchdog {
     const isHashing = handler > 0 && this.at(SHARED.hashing) === step + 1;
     // A large application loads thousands of modules in one step, so each new file restarts the limits.
     const files = this.at(SHARED.files);
+    const call = step + files + this.at(SHARED.checkCalls);
     const lost =
       this.hashing.look(isHashing ? step + 1 : 0, use, observedMs) ??
-      this.steps.look(handler > 0 && !isHashing ? step + files + 1 : 0, use, observedMs) ??
+      this.steps.look(handler > 0 && !isHashing ? call + 1 : 0, use, observedMs) ??
       this.loading.look(handler === LOADING ? files + 1 : 0, use, observedMs);
     // A debugger can also attach to a process that is already running.
     if (lost === null || isDebugged()) return;

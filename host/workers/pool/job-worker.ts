@@ -8,6 +8,7 @@ import { watchAmbientCalls } from './ambient-calls.js';
 import { jobContext, runJob, type RunningJob } from './job-runner.js';
 import { SHARED, type WorkerMessage } from './jobs.js';
 import { listenForLateHandlers } from './late-handlers.js';
+import { watchOwnCode } from './own-code-watch.js';
 import { restrictProcess } from './protocol-process.js';
 import { serializeError } from './serialize-error.js';
 import { threadId } from './thread-time.js';
@@ -42,6 +43,7 @@ testActivity.subscribe((test) => post({ type: 'test', test: String(test) }));
 scenarioWarnings.subscribe((text) => post({ type: 'warning', text: String(text) }));
 restrictProcess(() => Atomics.load(progress, SHARED.handler) !== 0, print);
 watchAmbientCalls(progress, (text) => post({ type: 'warning', text }));
+watchOwnCode(progress, context.host.keyOf!);
 listenForLateHandlers();
 // The default of 10 can be used up by the engine's frames between two functions of the protocol.
 Error.stackTraceLimit = 40;

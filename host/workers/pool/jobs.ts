@@ -417,7 +417,9 @@ export const SHARED = {
   hashing: 5,
   /** The number of files that the loader of programs has read. */
   files: 6,
-  length: 7,
+  /** The number of calls of a user's model or history function. They are no steps of a run. */
+  checkCalls: 7,
+  length: 8,
 } as const;
 
 export const LOADING = -1;

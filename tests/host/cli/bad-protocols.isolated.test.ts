@@ -240,3 +240,28 @@ describe('misbehaving protocols', () => {
     });
   });
 });
+
+describe("a loop in a user's check", () => {
+  const scenarioWith = (check: string): string => `import { defineProtocol } from 'splitbrain';
+import { defineModel } from 'splitbrain/checkers';
+import { defineScenario } from 'splitbrain/scenarios';
+export const scenario = defineScenario({
+  protocol: defineProtocol({ name: 'one', onRequest: { take: (node, { ref }) => node.reply(ref, 1) } }),
+  name: 'one',
+  summary: 'A correct service.',
+  nodes: 1,
+  until: '100ms',
+  clients: { count: 1, operations: [{ request: 'take', args: {} }] },
+  check: ${check},
+});`;
+  const model = `defineModel({ name: 'tickets', init: () => ({}), requests: { take() { ${LOOP} } } })`;
+
+  it.each([
+    ['run', `{ consistency: 'linearizable', model: ${model} }`, 'the request take of model tickets'],
+    ['explore', `{ consistency: 'linearizable', model: ${model} }`, "a function of the check's model"],
+    ['run', `{ history: function numbersGrow() { ${LOOP} } }`, 'the function numbersGrow of check.history'],
+  ])('is reported by %s as one in a handler is', async (verb, check, name) => {
+    const { status, stdout, stderr } = await place.run([verb, place.write('loops.ts', scenarioWith(check))]);
+    expect([status, stdout + stderr]).toEqual([1, expect.stringContaining(`${name} is stuck in a loop`)]);
+  });
+});

@@ -65,6 +65,7 @@ interface LifecycleControls {
   pause(node: Endpoint, cause: EventId): void;
   readonly slow: { set(node: Endpoint, per: 'handler' | 'message', distribution: Distribution | null): void };
   wipe(node: Endpoint, cause: EventId): void;
+  losePower(node: Endpoint, cause: EventId, unsynced: UnsyncedWrites | undefined): void;
   spoil(node: Endpoint, how: DiskDamage, noticed: boolean, cause: EventId, field?: string): boolean;
   setFull(node: Endpoint, full: boolean, cause: EventId): void;
   readonly syncs: {

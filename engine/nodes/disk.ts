@@ -87,7 +87,21 @@ export class Disk {
 
   /** The persisted content, including any damage. */
   get content(): Durable {
-    return this.spoiled.reduce((image, one) => applied(one, image), this.image);
+    return this.withDamage(this.image);
+  }
+
+  /** The content that a start would find. It includes the unsynced writes of a killed process. */
+  get cached(): Durable {
+    return this.withDamage(this.writes.at(-1) ?? this.image);
+  }
+
+  private withDamage(state: Durable): Durable {
+    return this.spoiled.reduce((damaged, one) => applied(one, damaged), state);
+  }
+
+  /** True if a power failure could lose a write. */
+  get hasPendingWrites(): boolean {
+    return this.writes.length > 0;
   }
 
   /** True if the next start will find damaged data. */
@@ -162,6 +176,14 @@ export class Disk {
     return this.spoiled.filter(({ isDropped }) => isDropped).length;
   }
 
+  /** Ends the running sync of a killed process. Its writes stay in the page cache, where a later crash can lose them. */
+  abandonSync(): void {
+    this.active = false;
+    this.covered = 0;
+    this.failed = 0;
+    this.lostSuffix = 0;
+  }
+
   /**
    * Simulates a crash: only the image and a random prefix of the unsynced writes survive, or with `reorder` a prefix for
    * each field.
@@ -171,12 +193,9 @@ export class Disk {
   crash(config: DiskConfig, draw: Draw, unsynced?: UnsyncedWrites): number {
     const pending = this.writes;
     const { lied } = this;
+    this.abandonSync();
     this.writes = [];
-    this.active = false;
-    this.covered = 0;
     this.lied = 0;
-    this.failed = 0;
-    this.lostSuffix = 0;
     if (pending.length === 0) return 0;
     const fate = unsynced ?? (config.loseUnsynced === false ? 'kept' : undefined);
     if (fate !== 'kept') this.crashEffects.add('lostWrites');
@@ -238,17 +257,22 @@ export class Disk {
    * the location has been overwritten and synced, because a repair can itself be lost in a crash.
    */
   recover(): { readonly durable: Durable; readonly damage: readonly Damage[] } {
-    const found = this.spoiled.filter((one) => isThere(one, this.image));
+    const latest = this.writes.at(-1) ?? this.image;
+    const found = this.spoiled.filter((one) => isThere(one, this.image) || isThere(one, latest));
+    const reported = found.filter((one) => one.noticed && isThere(one, latest));
     this.image = this.content;
+    this.writes = this.writes.map((write) => this.withDamage(write));
     // An old value that a failed sync has left is now simply the disk's content.
     this.spoiled = found
       .filter(({ isDropped, noticed }) => !isDropped || noticed)
       .map(({ damage, after, noticed }) => ({ damage, before: after, after, noticed }));
-    return { durable: this.image, damage: found.filter(({ noticed }) => noticed).map((one) => one.damage) };
+    return { durable: this.writes.at(-1) ?? this.image, damage: reported.map((one) => one.damage) };
   }
 
   wipe(fresh: Durable): void {
     this.image = fresh;
+    this.writes = [];
+    this.lied = 0;
     this.isTorn = false;
     this.spoiled = [];
   }

@@ -35,6 +35,7 @@ it('waits for a quorum, and can be rewound', () => {
 it.each([
   ['abd', withSpare, 'abd cannot replace a member'],
   ['raft', { nodes: 4 }, 'no spare is on standby to replace n1'],
+  ['raft', { ...withSpare, faults: [{ do: 'start', target: 'n4', at: '1s' }, replacement] }, 'n4 started earlier'],
 ])('is refused for %s with %j', (protocol, nodes, message) => {
   expect(() => runScenario(store(protocol, '3s', faults, nodes), { seed: '1' })).toThrow(message);
 });

@@ -75,8 +75,8 @@ export class FinalPhase {
     this.lastCompletion = kernel.now;
     if (config.recoveryPauses !== undefined)
       this.operations.push({ request: operation.request, args, type, result, node: kernel.nodes.ids[asked]! });
-    if (!accessed.has(open.group)) accessed.set(open.group, new AccessedKeys());
-    accessed.get(open.group)!.add(args, config.isUpdate(operation.request), type === 'ok');
+    if (!accessed.has(open.group)) accessed.set(open.group, new AccessedKeys(config.isBuiltInCheck));
+    accessed.get(open.group)!.add(operation.request, args, config.isUpdate(operation.request), type === 'ok');
     if (this.result !== null || this.isEarly || config.beginsEarly?.() !== true) return;
     this.isEarly = true;
     this.beginAfter(kernel.now);

@@ -12,6 +12,8 @@ export interface FinalRead {
   readonly args?: Plain;
   /** Repeats the request until it returns null or fails with `empty`, as is needed to drain a queue. */
   readonly untilEmpty?: boolean;
+  /** Sends the request once with each of the arguments that clients have given it in this run, in place of `args`. */
+  readonly asSent?: boolean;
 }
 
 /** The requests with which clients read everything at the end of a run. */
@@ -44,6 +46,8 @@ export interface FinalPhaseConfig extends FinalReads {
   readonly recoveryPauses?: readonly Micros[];
   /** The pause before each round of reads. The first begins when the last fault and the last operation have ended. */
   readonly pauses: readonly Micros[];
+  /** False for a user's own check. The read of a built-in one has `key: $key` even if the workload has no keys. */
+  readonly isBuiltInCheck: boolean;
   /** True if every client must read. Otherwise, it is enough that each node is read. */
   readonly needsEveryClient: boolean;
   /** The part whose calls show whether its replicas agree. Default: the clients' history does. */

@@ -2,6 +2,7 @@ import { counted } from '../../checkers/values.js';
 import { NOT_IMPLEMENTED } from '../../engine/clients/final-reads-config.js';
 import type { RunResult } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { finalReadsOf } from '../description/final-reads.js';
 import { editAdvice } from '../wording/edit-advice.js';
 import type { Scenario } from '../schema/scenario.js';
 import { historyCheckOf } from '../history/history-checks.js';
@@ -14,6 +15,8 @@ interface FinalReadsCoverage {
   readonly reason: string | null;
   readonly isRequired: boolean;
 }
+
+const NO_READ = 'the clients sent no read that can be repeated; list one in finalReads.operations';
 
 /** Reports whether clients read everything after the faults. Unless they did, a lost write may have gone unseen. */
 export function finalReadsCoverage(scenario: Scenario, result: RunResult): FinalReadsCoverage[] {
@@ -43,11 +46,16 @@ function hasEnded({ ending, finalPhase }: RunResult): boolean {
 
 function whyIncomplete(scenario: Scenario, result: RunResult): string | null | undefined {
   const { reads, answered, failure } = result.finalPhase!;
-  if (reads === 0) return 'no update was acknowledged';
+  if (reads === 0) return hasAcknowledgedUpdate(scenario, result) ? NO_READ : 'no update was acknowledged';
   if (answered === reads) return missesUpdates(scenario, result) ? 'none of them reads a key that was written' : null;
   if (failure?.error !== NOT_IMPLEMENTED) return `${reads - answered} of ${counted(reads, 'read')} got no answer`;
   const isWorthMention = scenario.finalReads !== undefined || result.struckFaults.length > 0;
   return isWorthMention ? `the request ${failure.request} is not implemented` : undefined;
+}
+
+function hasAcknowledgedUpdate(scenario: Scenario, { history }: RunResult): boolean {
+  const { reads, leaveOut = [] } = historyCheckOf(scenario) ?? {};
+  return history.some(({ type, f }) => type === 'ok' && !reads?.names.includes(f) && !leaveOut.includes(f));
 }
 
 /** True if the requests that the scenario has listed as final reads cannot show a lost write. */
@@ -64,6 +72,8 @@ function missesUpdates({ check, finalReads }: Scenario, { history, finalPhase }:
 function whyAbsent(scenario: Scenario, result: RunResult): string | undefined {
   const { check, protocol } = scenario;
   const { history, quietSince, struckFaults } = result;
+  if (scenario.finalReads !== undefined && scenario.finalReads !== false && finalReadsOf(scenario) === undefined)
+    return NO_READ;
   if (lacksQuietReads(historyCheckOf({ check }), result))
     return `no read followed a quiet period, so replicas that never converge may pass${editAdvice(scenario, '; set finalReads: true')}`;
   if (check === undefined || nodeKindOf(protocol).hasFinalReads !== true || struckFaults.length === 0) return undefined;

@@ -51,7 +51,7 @@ function crashLimits(scenario: Scenario, result: RunResult): NotChecked[] {
   if (crashes.some((at) => at > lastRead && at <= result.virtualTime))
     limits.push({
       check: 'lost writes',
-      reason: `no read followed the last crash${editAdvice(scenario, '; set finalReads: true')}`,
+      reason: `no read followed the last crash${scenario.finalReads ? '' : editAdvice(scenario, '; set finalReads: true')}`,
     });
   return limits;
 }

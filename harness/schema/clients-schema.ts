@@ -112,6 +112,10 @@ export const finalReads = z.strictObject({
         request: request.request,
         args: plain.optional().describe('With $key, the request is sent once for each key that was written'),
         untilEmpty: z.boolean().optional().describe('Repeats the request until it returns null'),
+        asSent: z
+          .boolean()
+          .optional()
+          .describe('Sends the request with all the arguments that clients have given it, in place of args'),
       }),
     )
     .min(1)

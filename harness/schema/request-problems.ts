@@ -44,7 +44,12 @@ export function requestProblems(
   });
   const administration = (swarm?.requests ?? []).flatMap((one, i) => inRequest(one, ['swarm', 'requests', i]));
   const final = typeof finalReads === 'object' ? (finalReads.operations ?? []) : [];
-  const reads = final.flatMap((one, i) => inRequest(one, ['finalReads', 'operations', i], [], entry));
+  const reads = final.flatMap((one, i) => {
+    const path = ['finalReads', 'operations', i];
+    return one.asSent === true
+      ? unknownRequest(one.request, [...path, 'request'], entry)
+      : inRequest(one, path, [], entry);
+  });
   const first = clients?.warmUp === undefined ? [] : (clients.warmUp.operations ?? DEFAULT_WARM_UP);
   const warmUp = first.flatMap((one, i) => inRequest(one, ['clients', 'warmUp', 'operations', i], [], entry));
   const exempt = allowStuck.flatMap(({ request }, i) =>

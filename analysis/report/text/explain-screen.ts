@@ -110,9 +110,7 @@ function sections(terminal: Terminal, linesByTitle: Readonly<Record<string, read
 /** Without `isFull`, a long path, as of an installed library, is cut to the name of its file, to save a line per step. */
 function locatedLines(links: readonly ChainLink[], terminal: Terminal, isFull: boolean): string[] {
   const positionOf = (source: StepSource): string =>
-    !isFull && source.file.length > PATH_LENGTH_MAX
-      ? briefPosition(source.caller ?? source.statement ?? source)
-      : sourceText(source);
+    !isFull && source.file.length > PATH_LENGTH_MAX ? briefSource(source) : sourceText(source);
   return links.flatMap((link) => stepLines(link, link.source && positionOf(link.source), terminal));
 }
 
@@ -157,7 +155,13 @@ function briefSteps({ keySteps = [], chain = [] }: BriefStory): readonly ChainLi
 /** Formats a step with the position of its statement. */
 function briefStepLines(link: ChainLink, terminal: Terminal): string[] {
   const { source } = link;
-  return stepLines(link, source && briefPosition(source.caller ?? source.statement ?? source), terminal);
+  return stepLines(link, source && briefSource(source), terminal);
+}
+
+function briefSource(source: StepSource): string {
+  const { caller, statement = source } = source;
+  if (caller === undefined) return briefPosition(statement);
+  return `${briefPosition(caller)} → ${caller.file === statement.file ? `:${statement.line}` : briefPosition(statement)}`;
 }
 
 function briefPosition({ file, line }: SourcePosition): string {

@@ -46,7 +46,8 @@ it.each(['slots-tombstone.json', 'handover-probe.json'])('prints the line of eve
   expect(handled.length).toBeGreaterThan(10);
   for (const { says, source } of handled) {
     const { file: name, line } = source!.statement ?? source!;
-    expect(screen).toContain(`${says.replaceAll(/\s+/g, ' ')} ${name}:${line}`);
+    const caller = source!.caller === undefined ? '' : `:${source!.caller.line} → `;
+    expect(screen).toContain(`${says.replaceAll(/\s+/g, ' ')} ${name}${caller}:${line}`);
   }
 });
 

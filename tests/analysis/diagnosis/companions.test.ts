@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest';
+import { recordSteps } from '../../../analysis/diagnosis/explain/data-flow/recorded-steps.js';
 import { sourceText } from '../../../analysis/diagnosis/explain/data-flow/source-position.js';
+import { StepHistory } from '../../../analysis/diagnosis/explain/data-flow/step-history.js';
+import { racingWrites } from '../../../analysis/diagnosis/explain/story/companions.js';
 import { chainOf, makeRepro } from '../../../analysis/diagnosis/index.js';
 import { defineProtocol } from '../../../engine/index.js';
 import { defineScenario, runScenario } from '../../../harness/index.js';
@@ -43,12 +46,10 @@ const protocol = defineProtocol({
   },
 });
 
-/** Returns the key steps of a script in which the operations at these positions are the proof of a violation. */
-async function keyStepsOf(
-  requests: [at: string, target: string, request: string, args?: object][],
-  proof: number[],
-  faults = [],
-) {
+type Requests = [at: string, target: string, request: string, args?: object][];
+
+/** Returns a script in which the operations at these positions are the proof of a violation. */
+function failureOf(requests: Requests, proof: number[], faults = []) {
   const script = requests.map(([at, target, request, args = {}], i) => ({
     at,
     client: `c${i + 1}`,
@@ -59,7 +60,12 @@ async function keyStepsOf(
   const history = (operations) => ({ message: 'wrong', operations: proof.map((i) => operations[i]) });
   const fields = { nodes: ['g1', 'g2', 'store'], until: '1s', network: { latency: '5ms' }, script, faults };
   const scenario = defineScenario({ name: 'orders', summary: 'Orders.', protocol, ...fields, check: { history } });
-  const { keySteps } = await chainOf(scenario, makeRepro(runScenario(scenario, { seed: '1' }), {}));
+  return { scenario, repro: makeRepro(runScenario(scenario, { seed: '1' }), {}) };
+}
+
+async function keyStepsOf(...script: Parameters<typeof failureOf>) {
+  const { scenario, repro } = failureOf(...script);
+  const { keySteps } = await chainOf(scenario, repro);
   return withSourceFiles(keySteps!);
 }
 
@@ -104,4 +110,19 @@ it('a statement in a helper of several handlers has the line of its caller, and 
   });
   expect(sourceText(helped!)).toMatch(/companions\.test\.ts:\d+ → :\d+ → :\d+$/);
   expect(others.map(({ caller }) => caller)).toEqual([undefined, undefined]);
+});
+
+it('two replies come with both of their writes, if those change one field', () => {
+  const writesBehind = (second: Requests[number]): string[] => {
+    const { scenario, repro } = failureOf([['0ms', 'g1', 'move', { to: 'sold' }], second], [0, 1]);
+    const { run, steps } = recordSteps(scenario, repro, null, {});
+    const replies = steps.filter(({ title }) => title === 'onMessage.Done');
+    const writes = racingWrites(replies, new StepHistory(steps, run.result.trace!));
+    return writes.map(({ step }) => `${step.title} from ${step.event.peer}`);
+  };
+  expect(writesBehind(['1ms', 'g2', 'move', { to: 'gifted' }])).toEqual([
+    'onMessage.Move from g1',
+    'onMessage.Move from g2',
+  ]);
+  expect(writesBehind(['1ms', 'g2', 'book'])).toEqual([]);
 });

@@ -12,6 +12,7 @@ const position = z.object({
 const source = position.extend({
   handler: z.string().describe("The handler's position in the protocol definition, such as onMessage.Vote"),
   statement: position.optional().describe('The statement that wrote the traced value or sent the traced message'),
+  caller: position.optional().describe('If that statement is in a helper of several handlers: the line that called it'),
 });
 const chainLink = placedEvent.extend({
   at: strings.describe('The nodes or clients at which the event happened; empty if it affects the whole system'),

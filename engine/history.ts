@@ -36,7 +36,7 @@ export interface HistoryEvent {
    *
    * @internal
    */
-  readonly group?: string;
+  readonly nodeGroup?: string;
   /** In the `invoke` entries of a run: all arguments of the request, as the node got them. */
   readonly args?: Plain;
   /** In the completions of a run: the value with which the node replied, if it did. `undefined` is recorded as null. */

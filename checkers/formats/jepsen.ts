@@ -66,6 +66,7 @@ class EventMap {
     const key = this.value('key');
     const error = this.value('error');
     const node = this.value('node');
+    const nodeGroup = this.value('node-group');
     return {
       index: this.integer('index') ?? this.position,
       time: this.time(),
@@ -76,6 +77,7 @@ class EventMap {
       value,
       ...(error !== undefined && error !== null && { error: typeof error === 'string' ? error : writeEdn(error) }),
       ...(typeof node === 'string' && { node }),
+      ...(typeof nodeGroup === 'string' && { nodeGroup }),
       ...(this.fields.has('args') && { args: decodePlain(this.value('args')) }),
       ...(this.fields.has('reply') && { reply: decodePlain(this.value('reply')) }),
       ...(this.position === 0 && this.has('run') && { run: this.value('run')! }),

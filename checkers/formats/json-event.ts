@@ -104,8 +104,10 @@ class EventFields {
   }
 
   /** Returns the fields that only the history of a run has. */
-  private fieldsOfRun(position: number): Pick<HistoryEvent, 'args' | 'reply' | 'run'> {
+  private fieldsOfRun(position: number): Pick<HistoryEvent, 'nodeGroup' | 'args' | 'reply' | 'run'> {
+    const { nodeGroup } = this.json;
     return {
+      ...(isText(nodeGroup) && { nodeGroup }),
       ...(this.has('args') && { args: decodePlain(this.value('args')) }),
       ...(this.has('reply') && { reply: decodePlain(this.value('reply')) }),
       ...(position === 0 && this.has('run') && { run: this.value('run') }),

@@ -34,11 +34,11 @@ export class JsonlReader {
 
 /** Serializes one event as a JSON line, without the newline. */
 export function jsonlLine(event: HistoryEvent): string {
-  const { index, time, type, process, f, error, node } = event;
+  const { index, time, type, process, f, error, node, nodeGroup } = event;
   const [key, value, args, reply, run] = [event.key, event.value, event.args, event.reply, event.run].map((field) =>
     field === undefined ? undefined : valueToJson(encodePlain(field)),
   );
-  return JSON.stringify({ index, time, type, process, f, key, value, error, node, args, reply, run });
+  return JSON.stringify({ index, time, type, process, f, key, value, error, node, nodeGroup, args, reply, run });
 }
 
 /** Serializes a history in splitbrain's own format, with one JSON event per line. */

@@ -40,6 +40,7 @@ export function jepsenLine(event: HistoryEvent, independent = false): string {
     ...commonFields(event, independent),
     ...(event.error === undefined ? [] : [`:error ${writeEdn(event.error)}`]),
     ...(event.node === undefined ? [] : [`:node ${writeEdn(event.node)}`]),
+    ...(event.nodeGroup === undefined ? [] : [`:node-group ${writeEdn(event.nodeGroup)}`]),
     ...(event.args === undefined ? [] : [`:args ${writeExactEdn(encodePlain(event.args))}`]),
     ...(event.reply === undefined ? [] : [`:reply ${writeExactEdn(encodePlain(event.reply))}`]),
     ...(event.run === undefined ? [] : [`:run ${writeEdn(event.run)}`]),

@@ -15,7 +15,7 @@ export function keyWithinGroup(key: Value | undefined): Value | undefined {
 
 /** Adds an event's group to its key, so that the groups are checked separately. A `$key`, such as `x@n4`, already has it. */
 export function withGroupKey(event: HistoryEvent): HistoryEvent {
-  const { group, key } = event;
+  const { nodeGroup: group, key } = event;
   if (group === undefined || isGroupKey(key) || (typeof key === 'string' && key.includes(`@${group}`))) return event;
   return { ...event, key: { '#group': group, ...(key !== undefined && { key }) } };
 }

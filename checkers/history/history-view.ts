@@ -163,7 +163,7 @@ export function argumentsOf(args: Plain, key: Value | undefined, value: Value): 
 
 function withoutKey(event: HistoryEvent): HistoryEvent {
   const { key, ...others } = event;
-  // A history file has the group only in the key.
+  // An event that has been converted before keeps its group.
   const rest = isGroupKey(key) ? { ...others, key: { '#group': key['#group'] } } : others;
   if (event.type !== 'invoke') return event.reply === undefined ? rest : withResult(rest, event.reply as Value);
   const args = argumentsOf(event.args, keyWithinGroup(key), event.value);

@@ -91,7 +91,7 @@ export class ClientHistory {
     if (error !== undefined) event.error = error;
     if (key === undefined && type !== 'invoke' && Array.isArray(open.value)) askedLists.set(event, open.value);
     if (from !== NONE) event.node = kernel.endpointName(from);
-    if (kernel.nodes.groups.clientGroups > 1) event.group = this.groupOf(open);
+    if (kernel.nodes.groups.clientGroups > 1) event.nodeGroup = this.groupOf(open);
     if (type === 'invoke') event.args = open.args;
     else if (type === 'ok' || reply === false) event.reply = reply;
     else if (type === 'fail' && this.isAnswer(open, error)) event.isAnswer = true;

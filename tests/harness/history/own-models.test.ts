@@ -1,10 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { defineModel, writeJsonl } from '../../../checkers/index.js';
+import { defineModel, writeJepsen, writeJsonl } from '../../../checkers/index.js';
 import { clone, defineProtocol } from '../../../engine/index.js';
 import { checkHistory } from '../../../harness/history/check-history.js';
-import { wholeViewFor } from '../../../harness/history/check-view.js';
-import { historyCheckOf } from '../../../harness/history/history-checks.js';
 import { readHistoryText } from '../../../harness/history/history-text.js';
 import { defineScenario, runScenario } from '../../../harness/index.js';
 import { ARGUMENTS, completionOf, machineOf, recipePairs, REQUESTS } from '../../checkers/models/generated-machines.js';
@@ -116,9 +114,8 @@ describe.each([
     expect(run.judgement!.text({})).toContain('@n2');
   });
 
-  it('passes the history file too', () => {
-    const { scenario, result } = runOf(take);
-    const text = writeJsonl(wholeViewFor(historyCheckOf(scenario)!, result.history));
+  it.each([writeJsonl, writeJepsen])('passes the history file too', (write) => {
+    const text = write(runOf(take).result.history);
     const asked = { model, consistency: undefined, shouldStop: () => false };
     expect(checkHistory(readHistoryText([text], { file: 'h' }), 'h', asked).judgement.verdict).toBe('ok');
   });

@@ -1,6 +1,6 @@
 import type { AnyProtocol, Node } from '../../engine/index.js';
 import { mapProtocols } from '../../engine/layout/system-protocol.js';
-import { runSwarm } from '../../analysis/search/fuzz/fuzz-seed.js';
+import { runSwarm } from '../analysis/search/run-swarm.js';
 import type { Scenario } from '../../harness/index.js';
 import { scenarioNamed } from '../../scenarios/index.js';
 import { drawSwarm } from '../../analysis/search/strategies/draw-swarm.js';

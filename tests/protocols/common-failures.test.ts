@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { runScenario } from '../../harness/index.js';
 import { drawSwarm } from '../../analysis/search/strategies/draw-swarm.js';
-import { runSwarm } from '../../analysis/search/fuzz/fuzz-seed.js';
+import { runSwarm } from '../analysis/search/run-swarm.js';
 import { optionsOf, variant, type Settings } from './run-variant.js';
 import { answers, marked } from './transport-runs.js';
 

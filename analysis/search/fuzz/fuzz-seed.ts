@@ -1,17 +1,15 @@
 import { definedFields, getOrInsert } from '../../../base/maps.js';
 import { extended } from '../../../base/objects.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
-import type { ExecutionMode } from '../../../engine/config.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
-import type { Scenario, ScenarioRun } from '../../../harness/index.js';
-import { judgePlan, type Attempt } from '../../../harness/judge/judge-plan.js';
+import type { Scenario } from '../../../harness/index.js';
+import { judgePlan } from '../../../harness/judge/judge-plan.js';
 import { PROBE_SEED } from '../../../harness/judge/sole-server.js';
 import { ReachRecord } from '../../../harness/reach/reach-record.js';
 import { bugOf } from '../../../harness/check/apply-checks.js';
 import { disabledBug } from '../../../harness/check/disabled-bug.js';
 import { PURPOSE } from '../../../harness/run/purpose.js';
 import { variedOptions } from '../../../harness/swarm/swarm-environment.js';
-import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
 import { planOf } from '../strategies/plan-of.js';
 import { FOLLOW_UPS, omitsTwins } from '../strategies/portfolio.js';
 import { STORED_PLAN, storedFailure } from '../strategies/stored-plan.js';
@@ -36,8 +34,6 @@ const NO_TWINS = {
 
 /** The name that reports give in place of a strategy's, if one of its probes has failed. */
 const PROFILING_RUN = 'profiling-run';
-
-type SwarmRunOptions = Omit<PlanOptions, 'seed' | 'executionMode' | 'online' | 'seen'>;
 
 const omissions = new WeakMap<Scenario, readonly CheckTotal[]>();
 
@@ -127,25 +123,4 @@ function outcomeOfSeed(scenario: Scenario, seed: string, given: FuzzOptions, rea
 
 function withReproFields(outcome: SeedOutcome, fields: Pick<Repro, 'fuzzed' | 'origin'>): SeedOutcome {
   return outcome.repro === null ? outcome : { ...outcome, repro: { ...outcome.repro, ...fields } };
-}
-
-/**
- * Runs a scenario with the extra faults and settings that swarm testing chose for it. The plan may end a passing
- * run early. Any other run is repeated without that, so a failure never depends on the early end.
- *
- * @param online whether to stop the run as soon as a history check or a property fails
- */
-export function runSwarm(
-  scenario: Scenario,
-  seed: string,
-  swarm: SwarmPlan,
-  options: SwarmRunOptions,
-  executionMode: ExecutionMode,
-  online = canCheckOnline(scenario, options.bug),
-): ScenarioRun {
-  const seen: SeenViolation[] = [];
-  const run = (plan: SwarmPlan): ScenarioRun =>
-    runPlan(scenario, plan, { ...options, seed, executionMode, online, seen });
-  const judge = (plan: SwarmPlan): Attempt => judgePlan(plan, runnerOf(probesOf(scenario, options, seen), run));
-  return judgeSeed(judge(swarm), { seen, judge, isFinal: ({ plan }) => plan.endOnRecoveryFrom === undefined }).run;
 }

@@ -5,7 +5,8 @@ import { defineScenario, protocolNamed, type Scenario, type ScenarioInput } from
 import { scenarioNamed } from '../../../scenarios/index.js';
 import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
 import { atFullLength, type SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
-import { fuzzSeed, runSwarm, type SeedOutcome } from '../../../analysis/search/fuzz/fuzz-seed.js';
+import { fuzzSeed, type SeedOutcome } from '../../../analysis/search/fuzz/fuzz-seed.js';
+import { runSwarm } from './run-swarm.js';
 import { readRepro, runRepro } from '../../../analysis/diagnosis/index.js';
 import { reproOf } from '../../../analysis/diagnosis/repro/repro.js';
 

@@ -6,6 +6,7 @@ import {
   consistencyLevels,
   impliesConsistency,
   kv,
+  transactions,
   type ConsistencyLevel,
 } from '../../../checkers/index.js';
 import { weakHistory, type WeakShape } from './consistency-histories.js';

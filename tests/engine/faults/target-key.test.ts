@@ -26,7 +26,7 @@ describe("the engine accepts a fault's target", () => {
 
 it.each([
   [{ do: 'crash' }, '"target" is missing'],
-  [{ do: 'crash', target: 'n1', whom: 'n2' }, '"whom" is an older name for "target"'],
+  [{ do: 'crash', target: 'n1', whom: 'n2' }, 'it has both "target" and "whom"'],
   [{ do: 'slow', target: 'n1' }, '"processing" is missing'],
   [{ do: 'partition', target: 'n1' }, '"shape" is missing'],
   [{ do: 'explode', target: 'n1' }, 'unknown kind of fault "explode"'],

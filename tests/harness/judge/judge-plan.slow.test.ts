@@ -11,7 +11,8 @@ import { defineProtocol, invariant, ms, seconds } from '../../../engine/index.js
 import { withSettings } from '../../../harness/index.js';
 import { executeSeeds } from '../../../host/workers/jobs/seeds-job.js';
 import { tryVariation } from '../../../analysis/search/fixes/try-variation.js';
-import { fuzzSeed, runSwarm } from '../../../analysis/search/index.js';
+import { fuzzSeed } from '../../../analysis/search/fuzz/fuzz-seed.js';
+import { runSwarm } from '../../analysis/search/run-swarm.js';
 import { attempt } from '../../../analysis/search/mutate/trial.js';
 import { planOf } from '../../../analysis/search/strategies/plan-of.js';
 import { storedFailure } from '../../../analysis/search/strategies/stored-plan.js';

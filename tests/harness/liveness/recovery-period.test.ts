@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { runSwarm } from '../../../analysis/search/fuzz/fuzz-seed.js';
+import { runSwarm } from '../../analysis/search/run-swarm.js';
 import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
 import {
   defineScenario,

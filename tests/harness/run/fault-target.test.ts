@@ -45,7 +45,9 @@ describe("a fault's target", () => {
     expect(() => yaml('{ do: crash, at: 1s }')).toThrow(
       /^a\.yaml:7:.*target: required field is missing \(expected a node name/,
     );
-    expect(() => yaml('{ do: crash, target: n1, whom: n1, at: 1s }')).toThrow('this fault has both; remove "whom"');
+    expect(() => yaml('{ do: crash, target: n1, whom: n1, at: 1s }')).toThrow(
+      'this fault has both "target" and "whom"; remove "whom"',
+    );
     expect(() => yaml('{ do: heal, target: n1, at: 1s }')).toThrow('unknown key "target"');
   });
 

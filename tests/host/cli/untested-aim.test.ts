@@ -63,6 +63,7 @@ function writeScenario(name: string, fields: { readonly bug?: string } & Record<
     seed: '1',
     bug: fields.bug,
     property: 'progress',
+    runtimeVersion: RUNTIME_VERSION,
     origin: { seed: '1', runs: 1 },
   };
   place.write(`${name}.json`, JSON.stringify({ format: 'splitbrain-repro', version: 1, ...repro }));

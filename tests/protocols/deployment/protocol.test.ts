@@ -3,7 +3,7 @@ import type { AnyProtocol } from '../../../engine/index.js';
 import { STRATEGIES } from '../../../protocols/deployment/shape.js';
 import { strategies } from '../../../scenarios/deployment/experiments/strategies.js';
 import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
-import { runSwarm } from '../../../analysis/search/fuzz/fuzz-seed.js';
+import { runSwarm } from '../../analysis/search/run-swarm.js';
 import { assertFailsWithoutGuarantee, inPart } from '../../laws/fails-without-guarantee.js';
 import { optionsOf, runVariant, variant, type Settings } from '../run-variant.js';
 

@@ -4,7 +4,7 @@ import { read, write } from '../../../scenarios/caching/workload.js';
 import { delayExperiment } from '../../../scenarios/live-updates/experiments/delay.js';
 import { runScenario, withSettings } from '../../../harness/index.js';
 import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
-import { runSwarm } from '../../../analysis/search/fuzz/fuzz-seed.js';
+import { runSwarm } from '../../analysis/search/run-swarm.js';
 import {
   assertFailsWithoutGuarantee,
   dropsMessages,

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { runScenario, type ScenarioRun } from '../../../harness/index.js';
 import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
 import { NAT_TYPES } from '../../../protocols/peer-to-peer/shape.js';
-import { runSwarm } from '../../../analysis/search/fuzz/fuzz-seed.js';
+import { runSwarm } from '../../analysis/search/run-swarm.js';
 import { assertFailsWithoutGuarantee, dropsMessages } from '../../laws/fails-without-guarantee.js';
 import { variant, type Settings } from '../run-variant.js';
 import { answers, marked } from '../transport-runs.js';

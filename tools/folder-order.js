@@ -10,7 +10,7 @@ export const folderOrder = {
   ],
   harness: [
     'wording', 'stored', 'faults', 'load', 'fields', 'history', 'schema', 'swarm', 'description', 'liveness', 'check',
-    'instances', 'warnings', 'run', 'timeline', 'experiment', 'reach', 'judge', 'script', 'model-trace',
+    'verdict', 'instances', 'warnings', 'run', 'timeline', 'experiment', 'reach', 'judge', 'script', 'model-trace',
   ],
   visualizer: [
     'source', 'playback', 'canvas', 'widgets', 'verdict', 'playground', 'view', 'scrubber', 'interactive', 'live', 'scene',

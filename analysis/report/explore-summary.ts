@@ -8,6 +8,7 @@ import type { Counterexample, SearchResult } from '../search/explore/search/sear
 import { stepsInWords } from '../search/explore/steps-in-words.js';
 import type { ExploreReport, SearchReport } from './json/explore-report.js';
 import { counted, grouped, many } from './text/layout.js';
+import { openPoint } from '../../harness/verdict/open-point.js';
 
 type FoundCounterexample = NonNullable<ExploreReport['counterexample']>;
 
@@ -106,8 +107,24 @@ export function exploreReport(facts: Omit<ExploreReport, 'verdict' | 'summary'>)
   const { counterexample, stopped } = facts;
   const isViolated = counterexample !== undefined && counterexample.unconfirmed === undefined;
   const isProved = stopped === 'exhausted' && hasChecked(facts) && facts.obstacles.length === 0;
-  const verdict = isViolated ? 'violation' : isProved ? 'ok' : 'undecided';
-  return { ...facts, verdict, summary: summaryOf(facts) };
+  const summary = summaryOf(facts);
+  if (isViolated) return { ...facts, verdict: 'violation', summary };
+  const whyUndecided = isProved ? openPointOf(facts) : undefined;
+  const verdict = isProved && whyUndecided === undefined ? 'ok' : 'undecided';
+  return { ...facts, verdict, ...(whyUndecided !== undefined && { whyUndecided }), summary };
+}
+
+/** Returns the reason why a search that has finished without a violation gets no ✓, if there is one. */
+function openPointOf(facts: Omit<ExploreReport, 'verdict' | 'summary'>): string | undefined {
+  const { from, samples, lacksSamples, needsClock, defaultsNotReached, notChecked } = facts;
+  if (from?.violates !== undefined) return `the repro itself violates ${from.violates}`;
+  const sampled = samples?.otherViolations?.map(({ property }) => property).join(', ');
+  if (sampled !== undefined) return `a sample violates ${sampled}`;
+  const open = openPoint({ notChecked }, 'campaign');
+  if (open !== undefined) return open;
+  if (needsClock) return 'clocks stood still';
+  if (defaultsNotReached) return 'below the default bounds';
+  return lacksSamples && 'too few deep samples ran; allow more --time';
 }
 
 /** A protocol that refuses every request has no deadlock, so that check alone cannot stand in for the others. */

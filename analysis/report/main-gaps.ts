@@ -1,7 +1,7 @@
 import { counted } from '../../checkers/values.js';
 import type { NotChecked } from '../../engine/index.js';
 import { isRequestCoverage } from '../../harness/check/request-coverage.js';
-import { isUntestedAim } from '../../harness/check/untested-aim.js';
+import { isUntestedAim } from '../../harness/verdict/untested-aim.js';
 import {
   COMMAND_REMEDIES,
   isOfScale,

@@ -267,9 +267,16 @@ export class Recorder {
     const event = this.add(KIND.violation, node, cause, { name });
     this.trace?.addExplanation(message);
     const where = { ...(node !== NONE && { node: this.endpointName(node) }), ...(part !== undefined && { part }) };
-    this.violations.push({ property, message, time: this.now(), ...where, event, ...(stack.length > 0 && { stack }) });
+    const origin = { time: this.now(), ...where, event, ...(stack.length > 0 && { stack }) };
+    this.violations.push({ kind: 'safety', property, message, ...origin });
     if (this.config.continueAfterViolation !== true) this.stopping = true;
     return event;
+  }
+
+  /** Records the violation of a check that is made when the run ends. */
+  recordFinalViolation(property: string, message: string, part: string | undefined): void {
+    this.recordViolation(property, message, NONE, this.events, [], part);
+    this.violations.push({ ...this.violations.pop()!, kind: 'final-state' });
   }
 
   /**

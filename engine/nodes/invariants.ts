@@ -404,7 +404,7 @@ export class Invariants implements Restorable {
         const message = this.callAtEnd(checked, () =>
           checked.invariant.afterRecovery?.(memories[i], world, operations),
         );
-        if (message !== null && isLast) this.broke(checked, NONE, this.kernel.events, message, part);
+        if (message !== null && isLast) this.brokeAtEnd(checked, message, part);
         return message === null;
       }),
     );
@@ -455,7 +455,12 @@ export class Invariants implements Restorable {
   private checkAtEnd(checked: CheckedInvariant, memory: unknown, { world, part }: Group): void {
     if (checked.broken || checked.disabled !== null) return;
     const message = this.callAtEnd(checked, () => checked.invariant.atEnd?.(memory, world));
-    if (message !== null) this.broke(checked, NONE, this.kernel.events, message, part);
+    if (message !== null) this.brokeAtEnd(checked, message, part);
+  }
+
+  private brokeAtEnd(checked: CheckedInvariant, message: string, part: string | undefined): void {
+    checked.broken = true;
+    this.kernel.recorder.recordFinalViolation(checked.invariant.name, message, part);
   }
 
   private callAtEnd(checked: CheckedInvariant, hook: () => string | null | undefined): string | null {

@@ -13,6 +13,8 @@ export interface Wait {
   readonly subject: string;
   /** The time at which the wait began. For a leak, the time at which its newest member was created. */
   readonly since: Micros;
+  /** True for a client's call or a request to a server, as opposed to background work. */
+  readonly isRequest?: boolean;
   /** True if the wait looks deliberate for now, as a stream does. It is watched, but prolongs no run. */
   readonly isDormant?: boolean;
   /** True if only a run with `locatedWaits` can tell whether any code still waits. */
@@ -75,6 +77,8 @@ export interface GuessedRole {
 export interface ProgramTrouble {
   readonly waits: readonly Wait[];
   readonly assertions: readonly FailedAssertion[];
+  /** True if a client's own code has loaded a library of assertions, or called `console.assert`. */
+  readonly hasAssertions?: boolean;
   readonly lostCommits?: readonly LostCommit[];
   /** The long waits of connections whose peers can be reached by now. */
   readonly backOffs?: readonly BackOff[];

@@ -233,8 +233,23 @@ export interface NotChecked {
   readonly reason: string;
 }
 
+/**
+ * - `safety`: no later event could undo the violation.
+ * - `final-state`: something had not happened by the end of the run, such as the convergence of replicas.
+ * - `service`: clients kept asking, and were not served.
+ * - `symptom`: something went wrong that a node which stays down can also cause, such as a timeout.
+ * - `determinism`: two executions of the same run differed.
+ */
+export type ViolationKind = 'safety' | 'final-state' | 'service' | 'symptom' | 'determinism';
+
 /** A property that did not hold in a run. */
-export interface Violation {
+export interface Violation extends RecordedViolation {
+  /** The check that finds the violation sets this. */
+  readonly kind: ViolationKind;
+}
+
+/** A violation as a trace has it. */
+export interface RecordedViolation {
   /** The violated property: an invariant's name or a consistency level. */
   readonly property: string;
   /** A sentence that names the nodes and values involved. The wording may change between releases. */
@@ -277,7 +292,7 @@ export interface TraceFooter {
   readonly virtualTimeUs: Micros;
   readonly ending: Ending;
   readonly verdict: 'ok' | 'violation' | 'undecided';
-  readonly violations: readonly Violation[];
+  readonly violations: readonly RecordedViolation[];
   readonly marks: { readonly [name: string]: number };
   /** The checks that did not verify anything. Omitted if there are none. */
   readonly notChecked?: readonly NotChecked[];
@@ -285,6 +300,8 @@ export interface TraceFooter {
   readonly stalls?: readonly string[];
   /** For a run that passed, the message of each warning. Omitted if there are none. */
   readonly warnings?: readonly string[];
+  /** Those of the warnings that the scenario must answer. Omitted if there are none. */
+  readonly questions?: readonly string[];
   /** Present if the scenario has `parts`. */
   readonly parts?: readonly PartLoad[];
 }

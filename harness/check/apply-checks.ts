@@ -1,6 +1,6 @@
 import { extended } from '../../base/objects.js';
 import { hasUnrepairedFault } from '../faults/unrepaired-faults.js';
-import type { RunResult, Violation } from '../../engine/index.js';
+import type { RunResult, Violation, NotChecked } from '../../engine/index.js';
 import { isComposed } from '../../engine/layout/parts-of.js';
 import { addedBy, type Added } from './added.js';
 import { beforeFinalReads, needsQuietPeriod } from '../description/final-reads.js';
@@ -17,13 +17,13 @@ import { findStalls, type Stall } from '../liveness/stalls.js';
 import { whyUnchecked } from './undecided.js';
 import { NO_BUG, type Scenario } from '../schema/scenario.js';
 import type { OnlineFindings, Watch } from './watch.js';
-import { asExpected, type JudgedRun, type RunOptions } from './scenario-run.js';
+import { type JudgedRun, type RunOptions } from './scenario-run.js';
 
 const MEASURED = 'history is "measured", so operations and events are not kept';
 
 type EndedWatch = Pick<Watch, 'events' | 'findings'> & Partial<Pick<Watch, 'hasRecovered'>>;
 
-/** Combines the results of a run's invariants and of its scenario's checks into a verdict. */
+/** Collects the results of a run's invariants and of its scenario's checks. */
 export function applyChecks(
   general: Scenario,
   options: RunOptions,
@@ -48,15 +48,11 @@ export function applyChecks(
   const { requireChecks = isAsWritten(scenario, options) || !run.workload.hasMajority } = options;
   const undecided =
     violations.length > 0 ? null : (whyUnfinished(run, results) ?? (requireChecks ? whyUnchecked(coverage) : null));
-  const withoutViolation = undecided === null ? 'ok' : 'undecided';
-  const verdict = violations.length > 0 ? 'violation' : withoutViolation;
   return {
     scenario,
     seed: options.seed,
     bug: bugOf(scenario, options),
     added: addedBy(options),
-    verdict,
-    expected: asExpected(scenario, verdict, violations),
     violations,
     undecided,
     stalls: options.explored === 'safety' ? [] : stallsOf(run),
@@ -114,7 +110,12 @@ function orderedViolations(
     results.flatMap((one) => (one.stage === stage ? one.violations : []));
   const violations = [...result.violations];
   if (result.ending === 'livelock')
-    violations.push({ property: 'no-livelock', message: result.endingMessage, time: result.virtualTime });
+    violations.push({
+      kind: 'safety',
+      property: 'no-livelock',
+      message: result.endingMessage,
+      time: result.virtualTime,
+    });
   violations.push(...of('history'));
   if (violations.length === 0) violations.push(...(explored?.violations ?? []));
   violations.push(...of('outcomes'), ...of('events'));
@@ -132,6 +133,10 @@ function whyUnfinished({ result, isComplete }: FinishedRun, results: readonly Ch
 function unmeasuredChecks(scenario: Scenario): CheckCoverage[] {
   if (scenario.history !== 'measured') return [];
   return namesOfChecks({ ...scenario, ...scenario.input } as Scenario).map((name) => optional(name, MEASURED));
+}
+
+export function isUnmeasuredCheck({ reason }: NotChecked): boolean {
+  return reason === MEASURED;
 }
 
 function stallsOf({ scenario, result, workload, recoveryFrom }: FinishedRun): Stall[] {
@@ -159,7 +164,9 @@ function onlineViolations(online: OnlineFindings | null, found: readonly Violati
   const refuted = online?.refuted ?? null;
   if (refuted === null || found.some(({ property }) => property === refuted.property)) return [];
   const { property, event, time } = refuted;
-  return [{ property, message: `not ${property}: the violation was detected during the run`, time, event }];
+  return [
+    { kind: 'safety', property, message: `not ${property}: the violation was detected during the run`, time, event },
+  ];
 }
 
 /** Returns the planted bug requested in the options, falling back to the scenario's. */

@@ -20,7 +20,7 @@ export function checkAvailability({ availability: required, clients }: Scenario,
   const message =
     `availability: ${ok} of ${counted(completed.length, 'operation')} succeeded, ` +
     `but ${Number((100 * required).toFixed(6))} % must; the first to fail was a ${first.f}: ${first.error}`;
-  return [{ property: 'availability', message, time: first.time }];
+  return [{ kind: 'symptom', property: 'availability', message, time: first.time }];
 }
 
 /** Explains why the completed operations do not show that `availability` holds, or returns null. */

@@ -15,6 +15,8 @@ import { guaranteeOf, checkGuarantee } from './guarantees.js';
 import { historyCheckOf } from '../history/history-checks.js';
 import { checkRunHistory, timeOfViolation } from '../history/run-history.js';
 import { seesAllCalls, type SystemPart } from '../load/part-graph.js';
+import { breachKind } from '../history/breach-kind.js';
+import type { HistoryCheck } from '../history/history-check.js';
 
 /** The result of checking the calls to one copy of a part. */
 export interface BoundaryJudgement {
@@ -115,11 +117,16 @@ function withLocation(part: string, copy: string, judge: () => Judgement | null)
  * Converts the failed checks of parts to violations such as `db/linearizable`. The `operations` of the evidence are
  * empty, because they refer to the clients' history. The indices in the boundary's history are in `calls`.
  */
-export function boundaryViolations(boundaries: readonly BoundaryJudgement[]): Violation[] {
+export function boundaryViolations(
+  boundaries: readonly BoundaryJudgement[],
+  check: HistoryCheck | undefined,
+  result: RunResult,
+): Violation[] {
   return boundaries.flatMap(({ part, copy, history, judgement }) =>
     (judgement?.breaches ?? []).map((violation) => {
       const time = timeOfViolation(violation, history);
       return {
+        kind: breachKind(check, judgement!, violation.property, result),
         property: qualified(part, violation.property),
         message: `at the boundary of ${copy}: ${violation.message}`,
         ...(time !== undefined && { time }),

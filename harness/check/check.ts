@@ -9,7 +9,7 @@ import type {
   Violation,
 } from '../../engine/index.js';
 import type { Added } from './added.js';
-import type { JudgedRun, RunOptions, ScenarioRun } from './scenario-run.js';
+import type { JudgedRun, RunEvidence, RunOptions } from './scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { CheckCoverage, RemovalResult } from './coverage.js';
 
@@ -74,7 +74,7 @@ interface Unnoticed {
   readonly lesser?: { readonly copies: Iterable<FinishedRun>; readonly gap: NotChecked };
 }
 
-export type DeferredCheck = (run: ScenarioRun, config: SimulationConfig, options: RunOptions) => ScenarioRun;
+export type DeferredCheck = (run: RunEvidence, config: SimulationConfig, options: RunOptions) => RunEvidence;
 
 /** The facts about a run that checks examine. */
 export interface FinishedRun {

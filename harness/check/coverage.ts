@@ -7,6 +7,7 @@ import { runLimits, type RunResults } from './run-limits.js';
 import { beforeFinalReads } from '../description/final-reads.js';
 import { replicasOf } from '../schema/failover-problems.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
+import { writtenFaultCoverage } from './written-faults.js';
 
 /** One check of a run: an invariant, a consistency level, a property, or progress. */
 export interface CheckCoverage {
@@ -64,6 +65,7 @@ export function coverageOf(
     ...requests,
     ...finalReads,
     ...failoverCoverage(scenario, results.result.marks.has('promoted')),
+    ...writtenFaultCoverage(scenario, results.result),
     ...reportedNotChecked,
     ...runLimits(scenario, results).map(({ check, reason }) => optional(check, reason)),
   ]);

@@ -192,6 +192,12 @@ class Monitor {
 
   private report(property: string, message: string | null): void {
     if (message !== null && !this.found.has(property))
-      this.found.set(property, { property, message, time: this.simulation.now, event: this.simulation.events });
+      this.found.set(property, {
+        kind: 'final-state',
+        property,
+        message,
+        time: this.simulation.now,
+        event: this.simulation.events,
+      });
   }
 }

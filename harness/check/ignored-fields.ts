@@ -2,6 +2,7 @@ import type { FieldContext } from '../../engine/faults/fault-kind.js';
 import { fieldContextOf, ignoredFieldsOf } from '../../engine/faults/ignored-fields.js';
 import type { NotChecked, RunResult } from '../../engine/index.js';
 import type { Scenario } from '../schema/scenario.js';
+import { addsFaults } from '../swarm/adds-faults.js';
 
 const NO_EFFECT = 'it has no effect: ';
 
@@ -11,23 +12,25 @@ const NO_EFFECT = 'it has no effect: ';
  */
 export function ignoredFields(
   scenario: Scenario,
-  { unmatchedLinks = [], idleFaults = [] }: Partial<RunResult> = {},
+  { unmatchedLinks = [], idleFaults = [], struckFaults = [] }: Partial<RunResult> = {},
 ): NotChecked[] {
   if (scenario.plan !== undefined) return [];
-  const { faults = [], swarm } = scenario;
+  const { faults = [], input } = scenario;
+  const hasSwarm = addsFaults(scenario);
   const own = fieldContextOf(scenario);
   // Some seeds of a swarm have disks, and in some its faults keep a role from being filled.
-  const context = { ...own, hasDisks: own.hasDisks || swarm !== undefined };
+  const context = { ...own, hasDisks: own.hasDisks || hasSwarm };
   // The faults of a swarm may also decide whether a fault leaves anything to undo.
   const leftNothing = (index: number): boolean =>
-    swarm === undefined && idleFaults.some(({ number, ignored }) => number === index && ignored?.field === 'for');
+    !hasSwarm && idleFaults.some(({ number, ignored }) => number === index && ignored?.field === 'for');
   const ofFaults = faults.flatMap((fault, i) =>
     ignoredFieldsOf(fault, context, leftNothing(i)).map(({ field, reason }) => {
       const name = `fault ${i + 1} (${fault.do})`;
       return entry(field === 'do' ? name : `"${field}" of ${name}`, reason);
     }),
   );
-  const ofLinks = swarm === undefined ? unmatchedLinks.map((index) => unmatchedLink(scenario, index)) : [];
+  const isAsWritten = !hasSwarm || (input.swarm === undefined && struckFaults.length === 0);
+  const ofLinks = isAsWritten ? unmatchedLinks.map((index) => unmatchedLink(scenario, index)) : [];
   return [...ofFaults, ...ignoredSettings(scenario, context), ...ofLinks];
 }
 

@@ -88,10 +88,16 @@ export interface RunOptions extends Added {
   readonly sought?: WarningKind | undefined;
   /**
    * If true, a kind of request, a key or a replica that is stuck violates the property `progress/stuck`. The run is
-   * continued to find that out, whatever `warnings` says. In a scenario without `progress`, a stuck subject is still
-   * only a warning. Default: false.
+   * continued to find that out, whatever `warnings` says. Default: true if the run looks for warnings, unless the
+   * scenario expects another violation.
    */
   readonly failsIfStuck?: boolean;
+  /**
+   * Selects the violations that do not fail the run, unless it has another one too.
+   *
+   * @internal
+   */
+  readonly waives?: (violation: Violation, run: JudgedRun) => boolean;
   /**
    * Follows a subject only until it counts as stuck, and looks for no endless messages. The run that is reported uses
    * the whole budget.
@@ -191,16 +197,22 @@ export interface ScenarioRun {
   readonly result: RunResult;
 }
 
+/** All that is known about a run. It has no verdict: `decide` adds that. */
+export interface RunEvidence extends Omit<ScenarioRun, 'verdict' | 'expected'> {
+  /** The findings of the continuation that fail the run, if its checks have passed. */
+  readonly defects?: readonly Violation[];
+}
+
 /** A run whose checks are done, but whose operations have not been accounted for. */
-export type JudgedRun = Omit<ScenarioRun, 'warnings'>;
+export type JudgedRun = Omit<RunEvidence, 'warnings'>;
+
+/** True if every check of a run has come to a result, and found nothing. */
+export function hasPassedChecks({ violations, undecided }: JudgedRun): boolean {
+  return violations.length === 0 && undecided === null;
+}
 
 export function violates({ violations }: Pick<ScenarioRun, 'violations'>, property: string): boolean {
   return violations.some((violation) => violation.property === property);
-}
-
-export function asExpected({ expects }: Scenario, verdict: RunVerdict, violations: readonly Violation[]): boolean {
-  if (expects === undefined || expects === 'ok') return verdict === 'ok';
-  return violations.some(({ property }) => property === expects.violation);
 }
 
 /** Returns the options under which a run can violate a property that is otherwise only a warning. */

@@ -21,6 +21,8 @@ export interface Duties {
   readonly groups: readonly (readonly string[])[];
   /** The nodes that have a duty of their own, and without which service ends. */
   readonly masters: readonly string[];
+  /** The nodes with a duty of their own that may be leaders, although no node replaces them. */
+  readonly unclear: readonly string[];
   /** True if any node could do what any other does. */
   readonly areAlike: boolean;
 }
@@ -46,6 +48,7 @@ export function findDuties(scenario: Scenario, probe: Probe): Duties {
   return {
     groups: [...shared, ...irreplaceable.map(({ node }) => [node])],
     masters: irreplaceable.filter(({ isNeeded }) => isNeeded).map(({ node }) => node),
+    unclear: lone.filter(({ isLeader, mayBeLeader }) => mayBeLeader && !isLeader).map(({ node }) => node),
     areAlike: shared.length <= 1 && lone.every(({ isReplaced }) => isReplaced),
   };
 }
@@ -74,6 +77,8 @@ interface Absence {
   readonly node: string;
   /** True if another node then sends its messages. */
   readonly isReplaced: boolean;
+  /** True if it is replaced, or the protocol names it as the leader. */
+  readonly isLeader: boolean;
   readonly mayBeLeader: boolean;
   readonly isNeeded: boolean;
 }
@@ -93,7 +98,8 @@ function absenceOf(node: string, { scenario, probe, usual }: Profiling): Absence
   // If a leader is declared and it is another node, a reaction is no takeover.
   const mayLead =
     leaders.length > 0 ? leaders.includes(node) : hasUnnamedLeader(scenario) || (unusual.length > 0 && isReaction());
-  return { node, isReplaced, mayBeLeader: isReplaced || mayLead, isNeeded: lacksService(scenario, run) };
+  const isLeader = isReplaced || leaders.includes(node);
+  return { node, isReplaced, isLeader, mayBeLeader: isReplaced || mayLead, isNeeded: lacksService(scenario, run) };
 }
 
 /** Without clients, or with a check that nodes agree on a leader, an election is the likely purpose of the system. */

@@ -2,7 +2,7 @@ import { definedFields } from '../../base/maps.js';
 import { isServed } from '../../engine/operations/is-served.js';
 import { isEndless } from '../../engine/faults/fault.js';
 import type { Fault, Micros, NodeSelector, NotChecked, OpeningPhase } from '../../engine/index.js';
-import { isLivenessViolation } from '../check/liveness.js';
+import { isLiveness } from '../check/liveness.js';
 import { declaredPermanent } from '../description/outage-policy.js';
 import { descriptionOf } from '../description/system-description.js';
 import { hasUnrepairedFault, permanentCrashesIn, unrepairedFaults } from '../faults/unrepaired-faults.js';
@@ -23,6 +23,7 @@ import type { JudgedSystem } from './profile.js';
 import { findSoleServer } from './sole-server.js';
 import { isOnTrial, withoutStorageFault, withStorageWarning, type TrialFault } from './storage-trials.js';
 import { lostNodesOf, withLoadWarning, withOutageWarning, withVotersWarning } from './trial-warnings.js';
+import { declaresLeader } from '../description/leader.js';
 
 /** A run that has failed. Its plan has only the fuzzer's additions, so no excuse can remove a written fault. */
 interface ExcuseFacts extends JudgedSystem {
@@ -125,7 +126,6 @@ export const EXCUSES: readonly (Excuse & Notice)[] = [
     }),
     isLastChance: true,
   },
-  // It applies to strict scenarios too, because they were written when they got no such outage.
   { name: 'unclaimed outage', applies: hasFailedTrial, milder: withoutOutage, warn: withOutageWarning },
   {
     name: 'other load',
@@ -166,8 +166,19 @@ function hasUnclaimedOutage(facts: ExcuseFacts): boolean {
 }
 
 function hasFailedTrial(facts: ExcuseFacts): boolean {
-  const isUnclaimed = hasOutage(facts) && descriptionOf(facts.scenario).stances.permanentOutages === 'trial';
-  return isUnclaimed && lostNodesOf(facts.run).length > 0 && isConfirmed(facts);
+  return hasUnclaimedOutage(facts) && lostNodesOf(facts.run).length > 0 && isConfirmed(facts) && isLossUnclear(facts);
+}
+
+/** Nodes that are alike must survive the loss of a minority. In other systems, only the author knows. */
+function isLossUnclear({ scenario, run, profile }: ExcuseFacts): boolean {
+  const { showsDuties, timeline, outages } = descriptionOf(scenario);
+  const { script = [], clients } = scenario;
+  // Such a scenario may need a particular node for its own requests or faults.
+  if (script.length > 0 || timeline.hasLastingFault || typeof clients?.target === 'object') return true;
+  if (!showsDuties) return outages.mode === 'trial' && !declaresLeader(scenario);
+  const { groups, unclear } = profile(findDuties);
+  const hasSeveralDuties = groups.filter(({ length }) => length > 1).length > 1;
+  return hasSeveralDuties || lostNodesOf(run).some((node) => unclear.includes(node));
 }
 
 /** A failure whose plan could have ended early is first confirmed at full length, as the warning's repro will run. */
@@ -196,18 +207,16 @@ function hasLostSoleServer({ run, profile }: ExcuseFacts): boolean {
  * one of its nodes, or of a minority of each duty, and `permanent: true` that of any minority of all nodes.
  */
 function lostDutyOf(facts: ExcuseFacts): readonly string[] | undefined {
-  const { mayHaveDuties, outages } = descriptionOf(facts.scenario);
-  if (!mayHaveDuties || !hasOutage(facts)) return undefined;
+  const { showsDuties, outages } = descriptionOf(facts.scenario);
+  if (!showsDuties || !hasOutage(facts)) return undefined;
   const lost = lostNodesOf(facts.run);
-  const isClaimed = outages.mode !== 'trial' && (outages.selected === undefined || lost.length < 2);
+  const isClaimed = !hasUnclaimedOutage(facts) && (outages.selected === undefined || lost.length < 2);
   if (isClaimed) return undefined;
   const duties = facts.profile(findDuties);
   const lostOf = (duty: readonly string[]): number => duty.filter((node) => lost.includes(node)).length;
   if (outages.selected !== undefined)
     return minoritiesOf(duties, outages.selected).find(({ duty, minority }) => lostOf(duty) > minority)?.duty;
-  const { groups, masters } = duties;
-  const needed = groups.filter((group) => group.length > 1 || masters.includes(group[0]!));
-  return needed.find((group) => 2 * lostOf(group) > group.length);
+  return duties.groups.find((group) => 2 * lostOf(group) > group.length);
 }
 
 /** Returns the line for nodes without most of which no service is required. */
@@ -305,7 +314,7 @@ function mayAskDeafNode({ scenario, plan, run }: ExcuseFacts): boolean {
 
 function mayRecoverLater({ run }: ExcuseFacts): boolean {
   const [first] = run.violations;
-  if (first === undefined || !isLivenessViolation(run, first)) return false;
+  if (first === undefined || !isLiveness(first)) return false;
   return first.property !== STUCK && first.cause !== SERVICE_CAUSES.stuck;
 }
 

@@ -1,12 +1,10 @@
 import type { NotChecked } from '../../engine/index.js';
 import { optional } from '../check/coverage.js';
-import { isLivenessViolation } from '../check/liveness.js';
+import { isSafety } from '../check/liveness.js';
 import type { ScenarioRun } from '../check/scenario-run.js';
 import type { SwarmPlan } from '../swarm/swarm-plan.js';
-import { strictProperty } from '../wording/warning.js';
 import { EXCUSES } from './excuses.js';
 import type { JudgedSystem } from './profile.js';
-import { safetyViolationOf } from './safety-violation.js';
 
 /** A plan and its run. */
 export interface Attempt {
@@ -18,12 +16,6 @@ export interface Attempt {
 export interface PlanRunner extends JudgedSystem {
   readonly run: (plan: SwarmPlan) => ScenarioRun;
 }
-
-/** A node that stays down can cause these violations too, most of them only in a strict scenario. */
-const OUTAGE_SYMPTOMS: readonly string[] = [
-  'availability',
-  ...(['hang', 'timeout', 'error', 'leak', 'chatter'] as const).map(strictProperty),
-];
 
 /**
  * Decides whether a system fails a plan that the fuzzer has drawn, and returns the attempt that shows the verdict. If
@@ -55,8 +47,7 @@ function excused({ plan, run }: Attempt, limit: NotChecked): Attempt {
 function mayBeExcused(run: ScenarioRun): boolean {
   const [first] = run.violations;
   if (first === undefined) return run.warnings.length > 0;
-  const isAboutService = isLivenessViolation(run, first) || OUTAGE_SYMPTOMS.includes(first.property);
-  return isAboutService && safetyViolationOf(run) === undefined;
+  return first.kind !== 'determinism' && !run.violations.some(isSafety);
 }
 
 /** Lists limits of the search as not checked, if the attempt passed. */

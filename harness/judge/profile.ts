@@ -1,6 +1,6 @@
 import { isServed } from '../../engine/operations/is-served.js';
 import type { HostServices } from '../../engine/index.js';
-import { isLivenessViolation } from '../check/liveness.js';
+import { isLiveness } from '../check/liveness.js';
 import { descriptionOf } from '../description/system-description.js';
 import { beforeFinalReads } from '../description/final-reads.js';
 import type { ScenarioRun } from '../check/scenario-run.js';
@@ -26,7 +26,7 @@ export interface JudgedSystem {
 
 /** True if a profiling run ends without service, even if it was too short for `progress` to be checked. */
 export function lacksService(scenario: Scenario, run: ScenarioRun): boolean {
-  if (run.violations.length > 0) return isLivenessViolation(run, run.violations[0]!);
+  if (run.violations.length > 0) return isLiveness(run.violations[0]!);
   // Leases keep a system going for a while.
   const late = beforeFinalReads(run.result).history.filter(({ time }) => time > faultPeriodOf(scenario).last);
   return descriptionOf(scenario).hasWorkload && late.length > 0 && !late.some(isServed);

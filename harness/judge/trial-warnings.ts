@@ -1,29 +1,15 @@
-import { getOrInsert } from '../../base/maps.js';
 import type { Violation } from '../../engine/index.js';
 import { descriptionOf } from '../description/system-description.js';
 import { permanentCrashesIn } from '../faults/unrepaired-faults.js';
 import { nameList } from '../wording/name-list.js';
-import type { Added } from '../check/added.js';
 import type { ScenarioRun } from '../check/scenario-run.js';
 import { editAdvice } from '../wording/edit-advice.js';
-import { nodesOf, type Scenario } from '../schema/scenario.js';
+import { nodesOf } from '../schema/scenario.js';
 import type { Settings } from '../schema/settings.js';
 import type { Warning } from '../wording/warning.js';
 import { findDuties } from './duties.js';
 import type { JudgedSystem } from './profile.js';
-import { safetyViolationOf } from './safety-violation.js';
-
-const claiming = new WeakMap<Scenario, Scenario>();
-
-/**
- * Returns the scenario in which a plan runs. A trial of an outage asks for full service, as the line that its warning
- * suggests would, so that a single stuck key gets that warning too.
- */
-export function withTrialClaim(scenario: Scenario, { faults = [] }: Pick<Added, 'faults'>): Scenario {
-  if (permanentCrashesIn(faults, scenario).length === 0 || descriptionOf(scenario).outages.mode !== 'trial')
-    return scenario;
-  return getOrInsert(claiming, scenario, () => ({ ...scenario, swarm: { ...scenario.swarm, permanent: true } }));
-}
+import { isSafety } from '../check/liveness.js';
 
 /**
  * Adds the warning that a system lacked service in an outage which its scenario does not claim to survive.
@@ -73,11 +59,13 @@ export function withClaimWarning(failed: ScenarioRun, passed: ScenarioRun, quest
   const harm = harmOf(failed, passed);
   if (harm === undefined) return passed;
   const { cause, condition, remark = '', claim, ifRequired, ifNot } = question;
-  const kindOfViolation = safetyViolationOf(failed) === undefined ? 'stall' : 'error';
-  const symptom = 'kind' in harm ? harm.message : `${harm.property} is violated`;
+  const isViolation = 'property' in harm;
+  const kindOfViolation = failed.violations.some(isSafety) ? 'error' : 'stall';
+  const symptom = isViolation ? `${harm.property} is violated` : harm.message;
   const advice = `. If the system must survive that, add ${ifRequired}; if not, add ${ifNot}`;
   const warning: Warning = {
-    kind: 'kind' in harm ? harm.kind : kindOfViolation,
+    kind: isViolation ? kindOfViolation : harm.kind,
+    ...((isViolation || harm.isQuestion) && { isQuestion: true }),
     cause,
     message: `${condition}, ${symptom}${remark}${editAdvice(failed.scenario, advice)}`,
   };
@@ -93,8 +81,8 @@ function harmOf(failed: ScenarioRun, passed: ScenarioRun): Violation | Warning |
 
 /** Returns the nodes and their peers, except for masters. */
 function peersOf(nodes: readonly string[], { scenario, profile }: JudgedSystem): string[] {
-  const { peerGroups, mayHaveDuties } = descriptionOf(scenario);
-  const masters = mayHaveDuties ? profile(findDuties).masters : [];
+  const { peerGroups, showsDuties } = descriptionOf(scenario);
+  const masters = showsDuties ? profile(findDuties).masters : [];
   const peers = peerGroups.filter((group) => group.some((node) => nodes.includes(node))).flat();
   return peers.filter((node) => !masters.includes(node));
 }
@@ -123,12 +111,13 @@ export function withVotersWarning(failed: ScenarioRun, passed: ScenarioRun): Sce
   return withTrial(failed, passed, {
     kind: 'stall',
     cause: 'undeclared voters',
+    ...(failed.verdict === 'violation' && { isQuestion: true }),
     message:
       `the membership can change, and service was lacking without ${nameList(lostNodesOf(failed), 'and')}. ` +
       'That is right if no majority of the voters was left' +
       editAdvice(
         failed.scenario,
-        '. To find out, declare the voters in "position", or with the hook exposeConfiguration',
+        '. To find out, declare the voters in "position", or with the hook exposeConfiguration; if no node may stay down, add swarm: { permanent: false }',
       ),
   });
 }

@@ -24,7 +24,7 @@ export function excuseRequests(
 ): readonly SubjectResult[] {
   const { scenario } = run;
   const requests = results.flatMap(({ stuck }) => stuck ?? []);
-  if (requests.length === 0 || scenario.progress === undefined) return results;
+  if (requests.length === 0) return results;
 
   const stuckWithout = (omitted: readonly ScriptedOperation[], asked: readonly StuckAttempts[]): StuckAttempts[] => {
     if (asked.length === 0) return [];

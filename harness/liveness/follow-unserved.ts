@@ -1,7 +1,7 @@
 import type { Aftermath, Continuation, Steering } from '../../engine/control/aftermath.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Repetitions } from '../run/repetitions.js';
-import type { JudgedRun } from '../check/scenario-run.js';
+import { hasPassedChecks, type JudgedRun } from '../check/scenario-run.js';
 import { allowsPartialOutage, lastingFaultsOf } from './lasting-faults.js';
 import { LivenessJudge } from './liveness-judge.js';
 import type { UnservedSubject } from './unserved-subject.js';
@@ -32,7 +32,7 @@ export function followUnserved(
   unserved: readonly UnservedSubject[],
   { unused, repetitions, isBrief }: { unused: Aftermath | undefined; repetitions: Repetitions; isBrief: boolean },
 ): FollowedSubjects {
-  const mayStop = isBrief || (run.verdict === 'ok' && allowsPartialOutage(run.scenario, run.result));
+  const mayStop = isBrief || (hasPassedChecks(run) && allowsPartialOutage(run.scenario, run.result));
   const follow = (aftermath: Aftermath): FollowedSubjects => {
     const judge = new LivenessJudge(run, unserved, aftermath);
     if (judge.open.length === 0 || nodeKindOf(run.scenario.protocol).isRealTime === true) return { judge };

@@ -62,8 +62,7 @@ export class LivenessJudge {
     },
     wantedKeys: () => this.open.flatMap(({ key }) => key ?? []),
     budgetFactor: () => {
-      const { progress, protocol } = this.run.scenario;
-      const isAffordable = progress !== undefined && nodeKindOf(protocol).isCostly !== true;
+      const isAffordable = nodeKindOf(this.run.scenario.protocol).isCostly !== true;
       return isAffordable && this.open.length > 0 && !this.hasFoundStuck ? STORM_BUDGET_FACTOR : 1;
     },
   } satisfies ContinuationOptions;

@@ -59,7 +59,7 @@ export function checkProgress(
   const foiled = added.length === 0 ? undefined : unfinishedBeforeStop(scenario, history);
   if (foiled !== undefined) return { unjudged: `the scenario stopped nodes before its ${foiled} had succeeded` };
   const message = describeStall(scenario, added, result, { recoveryFrom, from, to });
-  return { unjudged: null, broken: { property: 'progress', message, time: to } };
+  return { unjudged: null, broken: { kind: 'service', property: 'progress', message, time: to } };
 }
 
 /** Names the period without a successful operation, the event that began it, and the faults that still apply. */

@@ -80,7 +80,7 @@ export class UnservedRequest implements UnservedSubject {
   /** Another key may be the one that sells out in the other run, so every key counts. */
   private isAlsoRefused(request: string, withoutFaults: () => RunResult | undefined): boolean {
     const refusals = this.failures.filter(isRefusal).length;
-    const history = refusals === 0 || this.run.scenario.progress === undefined ? undefined : withoutFaults()?.history;
+    const history = refusals === 0 ? undefined : withoutFaults()?.history;
     if (history === undefined) return false;
     return new ServiceLog(history, 0).recordsOf(request).some((record) => record.explainsRefusals(refusals));
   }

@@ -55,7 +55,13 @@ export function checkStability(scenario: Scenario, result: RunResult, period: Pe
   if (period.to <= period.from) return tooFew;
   const broken = (text: string, part: string | undefined): Progress => ({
     unjudged: null,
-    broken: { property: 'recovery', message: `recovery: ${text}`, time: scenario.until, ...(part && { part }) },
+    broken: {
+      kind: 'service',
+      property: 'recovery',
+      message: `recovery: ${text}`,
+      time: scenario.until,
+      ...(part && { part }),
+    },
   });
   // Some operations that begin after `complete` have no outcome. With a long timeout, that is most of the run.
   const complete = lastCompleteStart(scenario);

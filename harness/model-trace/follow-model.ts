@@ -11,6 +11,7 @@ import type { Replay } from './replay.js';
 import type { Specification } from './specifications/specification.js';
 import { SpecificationReplay } from './specifications/specification-replay.js';
 import { executeLine, type ScriptLine } from './step-lines.js';
+import { openPoint } from '../verdict/open-point.js';
 
 export interface FollowOptions {
   /** The file names to use in error messages. */
@@ -146,7 +147,8 @@ function resultOf(trace: ModelTrace, replay: Replay, steps: number, end: Stop | 
     const answer = end.isMatch && !account.isPassing ? 'reproduced' : 'diverges';
     return { answer, steps, departure: end.departure, undecided: null, ...common };
   }
-  const undecided = end ?? account.undecided;
+  const ofFailure = trace.failure && 'the protocol conforms to a counterexample, but its failure is not reproduced';
+  const undecided = end ?? account.undecided ?? ofFailure ?? openPoint({ notChecked }, 'run') ?? null;
   if (trace.failure !== undefined) notChecked.unshift(unreproduced(trace.failure));
   return { answer: undecided === null ? 'conforms' : 'undecided', steps, departure: null, undecided, ...common };
 }

@@ -11,7 +11,8 @@ const STEP_BACK: NotChecked = {
   reason: 'a loop is replayed only up to its last state',
 };
 
-/** Apalache writes counterexamples and examples in the same form, and gives only the former such a name. */
+/** Apalache writes counterexamples and examples in the same form, and only their names tell them apart. */
+const APALACHE_EXAMPLE = /(^|[\\/])example\d*\.itf\.json$/;
 const APALACHE_COUNTEREXAMPLE = /(^|[\\/])(violation|counterexample)\d*\.itf\.json$/;
 
 export type Named = Readonly<Record<string, Plain>>;
@@ -70,7 +71,7 @@ function tlcTrace({ states, loops, laterTraces, failure }: TlcOutput, file: stri
 /** The fields of a trace in the Informal Trace Format, which Apalache's ADR-015 defines. */
 interface ItfFile {
   /** Only Quint gives a status: `ok` or `violation` for a simulation, and `passed` or `failed` for a test. */
-  readonly '#meta'?: { readonly status?: unknown } | null;
+  readonly '#meta'?: { readonly status?: unknown; readonly description?: unknown } | null;
   readonly states?: unknown;
   /** The index of the state that follows the last one. */
   readonly loop?: Json;
@@ -98,15 +99,18 @@ function itfTrace(text: string, file: string): ModelTrace {
   }
   const status = trace['#meta']?.status;
   const isPassing = status === 'ok' || status === 'passed';
-  const failure = isPassing ? undefined : itfFailure(status, loops, file);
+  const failure = isPassing ? undefined : itfFailure(trace['#meta'], loops, file);
   return { file, steps, leftOut: loops ? [STEP_BACK] : [], isPassing, failure };
 }
 
-function itfFailure(status: unknown, loops: boolean, file: string): ModelFailure | undefined {
+/** Apalache gives its counterexamples no status, and `quint verify` saves them under any name. */
+function itfFailure(meta: ItfFile['#meta'], loops: boolean, file: string): ModelFailure | undefined {
+  const { status, description } = meta ?? {};
   if (loops) return { kind: 'temporal property' };
   if (status === 'violation') return { kind: 'invariant' };
   if (status === 'failed') return { kind: 'assertion' };
-  return APALACHE_COUNTEREXAMPLE.test(file) ? { kind: 'error' } : undefined;
+  const isOfApalache = /Apalache/.test(String(description)) && !APALACHE_EXAMPLE.test(file);
+  return isOfApalache || APALACHE_COUNTEREXAMPLE.test(file) ? { kind: 'error' } : undefined;
 }
 
 /**

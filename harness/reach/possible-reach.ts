@@ -17,6 +17,7 @@ import { trafficOf } from '../swarm/plan-frame.js';
 import { reachSets, type ReachSets } from './reach.js';
 import { TRANSACTION_PATTERNS } from './transaction-patterns.js';
 import { requestsWithUniqueValues, retriedOverwrites } from './workload-facts.js';
+import { addsFaults } from '../swarm/adds-faults.js';
 
 /**
  * Returns everything that runs of a scenario could try. Faults count if the protocol's fault model allows them, even
@@ -90,7 +91,7 @@ function hasNoMessages({ protocol }: Scenario): boolean {
 }
 
 function fuzzedFamilies(scenario: Scenario): readonly FaultFamily[] {
-  return scenario.swarm === undefined ? [] : allowedFaults(scenario).families;
+  return addsFaults(scenario) ? allowedFaults(scenario).families : [];
 }
 
 function possibleFaults(scenario: Scenario): string[] {

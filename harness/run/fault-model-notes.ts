@@ -1,4 +1,4 @@
-import { followsRecovery, isLivenessViolation } from '../check/liveness.js';
+import { followsRecovery, isLiveness } from '../check/liveness.js';
 import { declaredPermanent } from '../description/outage-policy.js';
 import { permanentCrashesIn } from '../faults/unrepaired-faults.js';
 import type { ScenarioRun } from '../check/scenario-run.js';
@@ -16,7 +16,7 @@ export function faultModelNotes(run: ScenarioRun): string[] {
   if (violation === undefined || run.bug !== undefined) return [];
   // A recovery period restarts every node.
   if (followsRecovery(run, violation)) return [];
-  if (isLivenessViolation(run, violation))
+  if (isLiveness(violation))
     return hasDefaultOutage(run) ? [PERMANENT_OUTAGE + editAdvice(run.scenario, OUTAGE_ADVICE)] : [];
   const isInvariant = run.scenario.protocol.invariants?.some(({ name }) => name === violation.property) === true;
   return isInvariant && run.result.undoneSteps !== undefined

@@ -2,7 +2,7 @@ import { formatDuration, type Fault, type ScriptedOperation } from '../../engine
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { LOST_DATA, OTHER_SETTINGS } from '../../engine/programs/stored-state.js';
 import { faultModelNotes } from './fault-model-notes.js';
-import { stringResultNote, whyNoPacketMatched } from './program-notes.js';
+import { stringResultNote, whyNoPacketMatched } from '../wording/program-notes.js';
 import type { ScenarioRun } from '../check/scenario-run.js';
 import { smallerClusterNotes } from './smaller-cluster-notes.js';
 import type { ScenarioInput } from '../schema/schema.js';

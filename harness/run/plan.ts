@@ -20,10 +20,9 @@ export function withPlan(scenario: Scenario, plan: RunPlan): Scenario {
   // Add the plan outside the `produce` callback, because immer would otherwise traverse the whole plan looking for
   // drafts.
   const parts = resizedParts(scenario, plan);
-  return {
-    ...makeScenario({ ...checks, ...plan, ...(parts && { parts }) } as unknown as ScenarioInput, scenario),
-    ...planFields(scenario, plan),
-  };
+  const input = { ...checks, ...plan, ...(parts && { parts }) } as unknown as ScenarioInput;
+  const { swarm: _, ...planned } = makeScenario(input, scenario);
+  return { ...planned, ...planFields(scenario, plan) };
 }
 
 /** Returns the fields in which a scenario records that it follows a plan. */

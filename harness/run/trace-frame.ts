@@ -59,6 +59,7 @@ function stateFields({
 /** Returns the footer record for this run's trace file. */
 export function traceFooter(run: ScenarioRun): TraceFooter {
   const notChecked = [...disabledBugOfRun(run), ...notCheckedIn(run.coverage)];
+  const questions = run.warnings.flatMap(({ isQuestion, message }) => (isQuestion ? message : []));
   const parts = run.result.parts?.map(({ name, windows, total, healthChecks }) => ({
     name,
     windows,
@@ -71,11 +72,12 @@ export function traceFooter(run: ScenarioRun): TraceFooter {
     virtualTimeUs: run.result.virtualTime,
     ending: run.result.ending,
     verdict: run.verdict,
-    violations: run.violations,
+    violations: run.violations.map(({ kind: _, ...recorded }) => recorded),
     marks: Object.fromEntries(run.result.marks),
     ...(notChecked.length === 0 ? {} : { notChecked }),
     ...(run.verdict === 'ok' && run.stalls.length > 0 && { stalls: run.stalls.map(({ message }) => message) }),
     ...(run.verdict === 'ok' && run.warnings.length > 0 && { warnings: run.warnings.map(({ message }) => message) }),
+    ...(run.verdict === 'ok' && questions.length > 0 && { questions }),
     ...(parts !== undefined && { parts }),
   };
 }

@@ -1,6 +1,7 @@
 import { definedFields } from '../../base/maps.js';
-import type { Violation } from '../../engine/index.js';
+import type { Violation, RecordedViolation } from '../../engine/index.js';
 import type { ScenarioRun } from '../check/scenario-run.js';
+import { failedWith } from '../verdict/decide.js';
 
 /** The property that is violated when two runs with the same plan and the same random choices differ. */
 export const DETERMINISM = 'determinism';
@@ -10,9 +11,10 @@ const LIKELY_CAUSE =
   'Math.random. Keep all state in the nodes; `splitbrain verify` looks for the first difference';
 
 /** Returns the failure of determinism for a violation that only some executions of one run have. */
-export function unrepeated(seen: Violation): Violation {
-  if (seen.property === DETERMINISM) return seen;
+export function unrepeated(seen: RecordedViolation): Violation {
+  if (seen.property === DETERMINISM) return { ...seen, kind: 'determinism' };
   return {
+    kind: 'determinism',
     property: DETERMINISM,
     message: `${seen.property} was violated (${seen.message}), but not in every repetition of the same run. ${LIKELY_CAUSE}`,
     cause: `unrepeated ${seen.property}`,
@@ -20,15 +22,9 @@ export function unrepeated(seen: Violation): Violation {
   };
 }
 
-/** Makes a run fail with a violation that precedes its own. No scenario expects such a failure. */
-export function failedWith(run: ScenarioRun, violation: Violation): ScenarioRun {
-  const violations = [violation, ...run.violations.filter((other) => other !== violation)];
-  return { ...run, verdict: 'violation', expected: false, undecided: null, violations };
-}
-
 /** Fails a run that has no violation, if another execution of the same run had one. */
-export function keepingViolation(run: ScenarioRun, seen: Violation | undefined): ScenarioRun {
-  return seen === undefined || run.verdict === 'violation' ? run : failedWith(run, unrepeated(seen));
+export function keepingViolation(run: ScenarioRun, seen: RecordedViolation | undefined): ScenarioRun {
+  return seen === undefined || run.violations.length > 0 ? run : failedWith(run, unrepeated(seen));
 }
 
 /** Returns the violation in a node's step. Unlike a final check, it does not depend on where the run was meant to end. */

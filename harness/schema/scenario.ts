@@ -243,6 +243,7 @@ function checkedScenario(
     );
   return {
     ...(data.history === 'measured' ? withoutHistoryChecks(data) : data),
+    ...defaultSwarm(data),
     kind: 'scenario',
     protocol: parts.protocol,
     versions: parts.versions ?? {},
@@ -250,6 +251,11 @@ function checkedScenario(
     ...(parts.isBuiltIn === true && { isBuiltIn: true }),
     input: normalized(input),
   };
+}
+
+/** A campaign without any fault would test little. The experiments of `model: self` are a search of their own. */
+function defaultSwarm({ swarm, faults = [], selfCheck }: ScenarioData): Pick<ScenarioData, 'swarm'> {
+  return swarm === undefined && faults.length === 0 && selfCheck === undefined ? { swarm: {} } : {};
 }
 
 function normalized(input: ScenarioInput): NormalizedInput {

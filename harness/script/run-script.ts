@@ -7,6 +7,7 @@ import type { Result } from './actions.js';
 import { Answers } from './answer.js';
 import { readScript, type ScriptStep } from './read-script.js';
 import { StillRun } from './scripted-run.js';
+import { openPoint } from '../verdict/open-point.js';
 
 /** Options for `runScript`. */
 export interface ScriptOptions {
@@ -84,7 +85,8 @@ export function runScript(text: string, { file = 'script', protocolNamed, host }
       difference = { line: step.line, action: step.text, written: step.recorded, came };
   }
   notChecked.push(...notCheckedIn(run.judged?.coverage ?? []));
-  const undecided = compared === 0 ? whyNothingCompared(steps) : whyChecksUndecided(run);
+  const ofOutput = compared === 0 ? whyNothingCompared(steps) : whyChecksUndecided(run);
+  const undecided = ofOutput ?? openPoint({ notChecked }, 'run') ?? null;
   return {
     text: [...written, ...lines.slice(next)].join('\n'),
     difference,

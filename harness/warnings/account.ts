@@ -2,81 +2,94 @@ import { MEASURED_UNKNOWN_MAX } from '../../engine/clients/operation-ledger.js';
 import type { Violation } from '../../engine/index.js';
 import { isElectionRule } from '../../engine/programs/election-rules.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
-import type { BackOff } from '../../engine/programs/wait.js';
+import type { BackOff, ProgramTrouble } from '../../engine/programs/wait.js';
 import { formatDuration, US_PER_SECOND } from '../../engine/time.js';
 import type { CheckCoverage } from '../check/coverage.js';
-import { isLivenessViolation } from '../check/liveness.js';
+import { isLiveness } from '../check/liveness.js';
 import { excuseBlockedClients } from './blocked-clients.js';
 import { findUnserved } from '../liveness/find-unserved.js';
 import { followUnserved, needsUndisturbedEnd, type FollowedSubjects } from '../liveness/follow-unserved.js';
 import type { Liveness } from '../liveness/liveness-judge.js';
-import { advisingWarningOf, failIfStuck, livenessLimits, serviceDiagnosis, warningOf } from './liveness-report.js';
+import { advisingWarningOf, livenessLimits, serviceDiagnosis, warningOf } from './liveness-report.js';
 import { patienceOf } from '../liveness/recovery-period.js';
 import { causeOfStall } from '../liveness/stalls.js';
 import { beforeFinalReads } from '../description/final-reads.js';
 import {
-  asExpected,
+  hasPassedChecks,
   type ContinuationShortcuts,
   type JudgedRun,
   type RunOptions,
-  type ScenarioRun,
+  type RunEvidence,
 } from '../check/scenario-run.js';
 import { withoutNames } from '../without-names.js';
 import { findChatter, mayChatter, withExhaustingLoop } from './chatter.js';
 import { findWarnings, isMerelyLong, lateViolation, type Findings } from './find-warnings.js';
 import { followUp, type EndedRun } from './follow-up.js';
 import { lostCommits } from './lost-commits.js';
-import { programFailures } from './program-failures.js';
+import { assertionCoverage, programFailures } from './program-failures.js';
 import { roughly } from '../wording/warning-text.js';
-import { DEFECTS, forbids, strictProperty, WARNING_KINDS, type Warning } from '../wording/warning.js';
+import { DEFECTS, WARNING_KINDS, type Warning } from '../wording/warning.js';
+import { stuckRuleOf, findDefects } from './defects.js';
 
 const WARNINGS_MAX = 50;
 
 /** The result of following a run beyond its end. */
-interface Accounts extends Pick<ScenarioRun, 'stalls' | 'warnings' | 'coverage' | 'symptoms'> {
+interface Accounts extends Pick<RunEvidence, 'stalls' | 'warnings' | 'coverage' | 'symptoms'> {
   readonly liveness: Liveness;
   readonly findings?: Findings;
 }
 
 /** Accounts for every operation and replica of a run that its checks have passed, and diagnoses a liveness violation. */
-export function account(ended: EndedRun): ScenarioRun {
+export function account(ended: EndedRun): RunEvidence {
   const { run, aftermath } = ended;
-  const isLate = run.violations[0] !== undefined && isLivenessViolation(run, run.violations[0]);
+  const isLate = run.violations[0] !== undefined && isLiveness(run.violations[0]);
   // The continuation heals the lasting faults, and so must come second.
   const backOffs = isLate ? aftermath.trouble().backOffs : undefined;
-  const defects = defectsOfPrograms(ended);
+  const trouble = nodeKindOf(run.scenario.protocol).boot === undefined ? undefined : aftermath.trouble();
+  const defects = trouble === undefined ? [] : defectsOfPrograms(trouble, ended);
   const ofWork = accountForWork(ended);
-  const accounted = defects.length === 0 ? ofWork : { ...ofWork, warnings: merged(ofWork.warnings, defects) };
+  const accounted =
+    trouble === undefined
+      ? ofWork
+      : {
+          ...ofWork,
+          warnings: merged(ofWork.warnings, defects),
+          coverage: [...ofWork.coverage, ...assertionCoverage(trouble, run)],
+        };
   return backOffs === undefined ? accounted : withBackOff(accounted, backOffs);
 }
 
 /** These need no continuation, so even a run that looks for no warnings has them. */
-function defectsOfPrograms({ run, options, aftermath }: EndedRun): Warning[] {
-  if (run.verdict === 'violation' || nodeKindOf(run.scenario.protocol).boot === undefined) return [];
-  const failures = programFailures(aftermath.trouble(), Infinity, options.host?.locate);
+function defectsOfPrograms(trouble: ProgramTrouble, { run, options }: EndedRun): Warning[] {
+  if (run.violations.length > 0 && typeof run.scenario.expects !== 'object') return [];
+  const failures = programFailures(trouble, Infinity, options.host?.locate);
   return failures.filter(({ kind }) => DEFECTS.includes(kind));
 }
 
-function accountForWork(ended: EndedRun): ScenarioRun {
+function accountForWork(ended: EndedRun): RunEvidence {
   const { run, options, aftermath } = ended;
   const [first] = run.violations;
   // A broken rule is in the run's result, so seeking it needs no continuation.
   const isSeeking = options.sought !== undefined && !isElectionRule(options.sought);
   const wantsWarnings = isSeeking || (options.warnings !== false && options.explored === undefined);
-  const { failsIfStuck = false } = options;
+  const { failsIfStuck = wantsWarnings && stuckRuleOf(run.scenario).failsIfStuck } = options;
   if (!wantsWarnings && !failsIfStuck) return { ...run, warnings: [] };
   if (!isWorthFollowing(ended)) {
     if (!wantsWarnings) return { ...withExhaustingLoop(ended), warnings: [] };
-    const lost = lostCommits(aftermath.trouble());
+    const lost = lostCommits(aftermath.trouble(), run.scenario);
     return withStallWarnings(withExhaustingLoop(ended), lost);
   }
   const isTalking = mayChatter(ended);
-  const { liveness, findings, ...accounts } = wantsWarnings ? allAccounts(ended) : livenessAccounts(ended);
+  const { liveness, findings, ...accounts } = wantsWarnings
+    ? allAccounts(ended, failsIfStuck)
+    : livenessAccounts(ended);
   const diagnosis = first && diagnosisOf(run, accounts.warnings, liveness, findings);
   const warnings = isTalking ? merged(accounts.warnings, findChatter(ended)) : accounts.warnings;
   const judged = excuseBlockedClients(ended, liveness);
-  const accounted = {
+  const mayFail = failsIfStuck && judged.violations.length === 0;
+  return {
     ...judged,
+    ...(mayFail && { defects: findDefects(judged, warnings, liveness, findings) }),
     ...accounts,
     ...(liveness.traffic && { stallTraffic: liveness.traffic }),
     warnings,
@@ -84,24 +97,20 @@ function accountForWork(ended: EndedRun): ScenarioRun {
     violations: judged.violations.map((violation) => (violation === first ? { ...first, ...diagnosis } : violation)),
     coverage: [...judged.coverage, ...accounts.coverage, ...livenessLimits(judged, liveness)],
   };
-  // A strict scenario keeps its own name for the failure.
-  const isStrict = options.warnings !== false && forbids(run.scenario, 'stall');
-  return failsIfStuck && !isStrict ? failIfStuck(accounted, liveness) : accounted;
 }
 
 function isWorthFollowing({ run, options }: EndedRun): boolean {
   const [first] = run.violations;
-  if (run.result.ending !== 'finished' && run.verdict !== 'ok') return false;
-  return first === undefined ? shortcutsFor(run, options)?.isSuperseded(run) !== true : isLivenessViolation(run, first);
+  if (run.result.ending !== 'finished' && !hasPassedChecks(run)) return false;
+  return first === undefined ? shortcutsFor(run, options)?.isSuperseded(run) !== true : isLiveness(first);
 }
 
-function allAccounts(ended: EndedRun): Accounts {
+function allAccounts(ended: EndedRun, failsIfStuck: boolean): Accounts {
   const { run, options, repetitions } = ended;
   const unserved = findUnserved(run);
   const isSeparate = needsUndisturbedEnd(run, unserved);
   const isJoint = !isSeparate && unserved.length > 0;
-  const mayFail = isJoint && options.failsIfStuck === true && run.scenario.progress !== undefined;
-  const shortcuts = mayFail ? undefined : shortcutsFor(run, options);
+  const shortcuts = isJoint && failsIfStuck ? undefined : shortcutsFor(run, options);
   const { symptoms, ...findings } = followUp(ended, shortcuts, () => (isJoint ? findUnserved(run) : []));
   const followed: FollowedSubjects = isSeparate
     ? followUnserved(run, unserved, { unused: undefined, repetitions, isBrief: options.continuesBriefly === true })
@@ -139,13 +148,13 @@ function violationIn({ continuation }: FollowedSubjects, { result }: JudgedRun):
 }
 
 /** A continuation is never shortened if a verdict or a diagnosis depends on it. */
-function shortcutsFor({ verdict, scenario }: JudgedRun, options: RunOptions): ContinuationShortcuts | undefined {
-  const { strict = false } = scenario;
-  return verdict === 'ok' && strict === false ? options.shortcuts : undefined;
+function shortcutsFor(run: JudgedRun, options: RunOptions): ContinuationShortcuts | undefined {
+  const { strict = false } = run.scenario;
+  return hasPassedChecks(run) && strict === false ? options.shortcuts : undefined;
 }
 
 /** Completes a run that cannot be continued. */
-export function withStallWarnings(run: JudgedRun, others: readonly Warning[] = []): ScenarioRun {
+export function withStallWarnings(run: JudgedRun, others: readonly Warning[] = []): RunEvidence {
   const stalls = run.stalls.map((stall) => warningOf({ stall, cause: causeOfStall(stall), sequel: null }));
   return { ...run, warnings: [...others, ...stalls] };
 }
@@ -206,41 +215,15 @@ function diagnosisOf(
 }
 
 /** Adds the warnings of invariants. They cost nothing, so even a run that looks for no other warnings has them. */
-export function withBrokenRules(run: ScenarioRun): ScenarioRun {
+export function withBrokenRules(run: RunEvidence): RunEvidence {
   const { brokenRules = [] } = run.result;
   if (brokenRules.length === 0) return run;
   const warnings = brokenRules.map(({ event: _, ...rule }) => ({ ...rule, cause: withoutNames(rule.message) }));
   return { ...run, warnings: [...warnings, ...run.warnings] };
 }
 
-/** Turns the warnings that the scenario forbids into violations, unless the run has already failed. */
-export function applyStrict(run: ScenarioRun, { sought, warnings: areWanted }: RunOptions): ScenarioRun {
-  const { warnings: all } = run;
-  if (all.length === 0) return run;
-  const { strict = false } = run.scenario;
-  const examined = areWanted === false ? DEFECTS : WARNING_KINDS;
-  // Correct code often shows a minor difference, such as a temporary file after a crash, so `true` does not forbid it.
-  const minorKind = run.finding?.kind === 'minor difference' ? 'side-effect' : undefined;
-  const kinds = examined.filter(
-    (kind) => kind !== sought && forbids(run.scenario, kind) && !(strict === true && kind === minorKind),
-  );
-  const forbidden = [sought, ...kinds].flatMap((kind) => all.filter((one) => one.kind === kind));
-  // The repro of a broken rule keeps its property, even if harm follows.
-  const hasSoughtRule = isElectionRule(sought) && forbidden[0]?.kind === sought;
-  if (forbidden.length === 0 || (run.verdict === 'violation' && !hasSoughtRule)) return run;
-  const violations = [...forbidden.map((warning) => asViolation(warning, run)), ...run.violations];
-  const expected = asExpected(run.scenario, 'violation', violations);
-  const warnings = all.filter((one) => !forbidden.includes(one));
-  return { ...run, verdict: 'violation', undecided: null, expected, violations, warnings };
-}
-
-function asViolation({ kind, ...fields }: Warning, { result }: ScenarioRun): Violation {
-  const rule = result.brokenRules?.find((broken) => broken.kind === kind && broken.node === fields.node);
-  return { property: strictProperty(kind), ...fields, ...(rule && { event: rule.event }) };
-}
-
 /** Adds to the diagnosis of a missed deadline, if a connection spent most of the time since the faults in back-off. */
-function withBackOff(run: ScenarioRun, backOffs: readonly BackOff[]): ScenarioRun {
+function withBackOff(run: RunEvidence, backOffs: readonly BackOff[]): RunEvidence {
   const [first, ...others] = run.violations;
   const { quietSince, virtualTime } = run.result;
   const [longest] = backOffs.filter(({ since }) => since <= quietSince).sort((a, b) => b.until - a.until);

@@ -13,7 +13,7 @@ import { concerns } from '../liveness/subjects.js';
 const BLOCKED = 'the clients spent its time limit on requests that need not be served';
 
 /**
- * Withdraws a violation of `progress` if service was late only because nobody asked for anything that could be served.
+ * Checks a run without `progress` if service was late only because nobody asked for anything that could be served.
  * For example, three clients with a timeout of 700 ms may each call `take` on an empty queue twice, and so send their
  * first `size` after a limit of 1 s. The same applies if all their requests depend on a scripted one that was lost.
  */

@@ -7,7 +7,7 @@ import type { Micros, StackFrame } from '../../engine/index.js';
 import type { ProgramTrouble, Wait } from '../../engine/programs/wait.js';
 import { withoutNames } from '../without-names.js';
 import { growingQueues } from '../load/growing-queues.js';
-import { isExempt } from '../liveness/exemptions.js';
+import { isExempt, exemptionLine } from '../liveness/exemptions.js';
 import { recoveryStart } from '../liveness/recovery-period.js';
 import type { Stall } from '../liveness/stalls.js';
 import type { LivenessJudge } from '../liveness/liveness-judge.js';
@@ -25,6 +25,8 @@ import type { Outstanding } from './outstanding.js';
 import type { SteadyContinuation } from './steady-continuation.js';
 import { atLine, errorKey, oneLine, roughly } from '../wording/warning-text.js';
 import type { Warning } from '../wording/warning.js';
+import { lastingFaultsOf } from '../liveness/lasting-faults.js';
+import { editAdvice } from '../wording/edit-advice.js';
 
 const NAMES_MAX = 4;
 
@@ -47,7 +49,7 @@ export interface Findings extends Continuation {
 export function findWarnings(findings: Findings, reported: readonly SubjectResult[]): Warning[] {
   const stopped = findings.isConclusive ? [...waits(findings), ...silences(findings, reported)] : [];
   return [
-    ...lostCommits(findings.atEnd),
+    ...lostCommits(findings.atEnd, findings.run.scenario),
     ...programFailures(findings.trouble, findings.outstanding.end, findings.locate),
     ...stalls(findings, reported),
     ...stopped,
@@ -116,11 +118,24 @@ function shortcutNote(steady: SteadyContinuation | undefined): string {
 function stalls({ run, trouble, outstanding, steady }: Findings, reported: readonly SubjectResult[]): Warning[] {
   return reported.map((result): Warning => {
     const { answer, sequel } = result;
+    if (isOpenQuestion(result, run)) return { ...asQuestion(result, run), isQuestion: true };
     if (answer !== 'late') return advisingWarningOf({ ...result, sequel: sequel && sequel + shortcutNote(steady) });
     // Probes are a light load, and one of them may succeed although most requests fail.
     const isDoubtful = run.scenario.clients?.rate !== undefined || outstanding.silences(trouble).length > 0;
     return isDoubtful ? warningOf({ ...result, sequel: null }) : { ...warningOf(result), kind: 'late' };
   });
+}
+
+/** True if a request had stopped, and the continuation ended too soon to say whether for good. */
+function isOpenQuestion({ isCutShort = false, stall }: SubjectResult, { result }: JudgedRun): boolean {
+  return isCutShort && stall.request !== undefined && lastingFaultsOf(result).length === 0;
+}
+
+function asQuestion(result: SubjectResult, { scenario }: JudgedRun): Warning {
+  const warning = warningOf(result);
+  const line = exemptionLine(scenario, result.stall.request!, []);
+  const advice = `. If it must be served by then, add strict: [stall]; if it may wait, add ${line}`;
+  return { ...warning, message: warning.message + editAdvice(scenario, advice) };
 }
 
 /** Reports the nodes that answered none of the probes either or, if there are none, the clients that got no answer. */

@@ -5,11 +5,11 @@ import { isComposed, protocolsOf } from '../../engine/layout/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { optional, type CheckCoverage } from '../check/coverage.js';
 import { historyCheckOf } from '../history/history-checks.js';
-import { asExpected, type JudgedRun, type ScenarioRun } from '../check/scenario-run.js';
+import { type JudgedRun } from '../check/scenario-run.js';
 import { editAdvice } from '../wording/edit-advice.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { FEW_NODES } from '../swarm/plan-frame.js';
-import { STUCK, type Warning } from '../wording/warning.js';
+import { type Warning } from '../wording/warning.js';
 import { usedExemptions } from '../liveness/exemptions.js';
 import { whyReplicasUnchecked } from '../liveness/find-unserved.js';
 import { allowsPartialOutage, hasPositions } from '../liveness/lasting-faults.js';
@@ -25,7 +25,7 @@ export function partialOutages(scenario: Scenario): NotChecked {
 }
 
 const CUT_SHORT = 'the continuation could not tell late from stuck';
-const EXEMPTION_ADVICE = 'if that is intended, add this to the scenario:';
+export const EXEMPTION_ADVICE = 'if that is intended, add this to the scenario:';
 
 export function warningOf(result: Pick<SubjectResult, 'stall' | 'cause' | 'sequel'>): Warning {
   const { stall, cause, sequel } = result;
@@ -78,34 +78,17 @@ function isSettled({ answer, isReported, sequel }: SubjectResult): boolean {
   return answer === 'late' || !isReported || sequel === null;
 }
 
-/** Turns the warnings about stuck subjects into violations, if the run has `progress` and has not failed yet. */
-export function failIfStuck(run: ScenarioRun, { subjects }: Liveness): ScenarioRun {
-  const violations = subjects.filter(({ answer }) => answer === 'stuck').map(violationOf);
-  if (violations.length === 0 || run.verdict === 'violation' || run.scenario.progress === undefined) return run;
-  const warnings = run.warnings.filter(
-    (warning) => !violations.some(({ message }) => warning.message.startsWith(message)),
-  );
-  const expected = asExpected(run.scenario, 'violation', violations);
-  return { ...run, verdict: 'violation', undecided: null, expected, violations, warnings };
-}
-
-function violationOf(result: SubjectResult): Violation {
-  const { kind: _, ...fields } = warningOf(result);
-  const { exemptionLine } = result;
-  return { property: STUCK, ...fields, ...(exemptionLine && { details: [EXEMPTION_ADVICE, exemptionLine] }) };
-}
-
 /** Lists the ways in which a subject of this run may be stuck without a failure or a warning. */
 export function livenessLimits(run: JudgedRun, { subjects }: Liveness): CheckCoverage[] {
   const { scenario, result } = run;
-  if (run.verdict === 'violation') return [];
+  if (run.violations.length > 0) return [];
   const limits = new Map<string, string>();
   for (const { check, reason } of usedExemptions(scenario, result.history)) limits.set(check, reason);
   for (const subject of subjects) {
     const { answer, isReported, isCutShort = false } = subject;
     const { message } = warningOf(subject);
-    // With `progress`, a longer continuation might have turned the warning into a violation.
-    if (answer === 'late' || (isReported && !(isCutShort && scenario.progress !== undefined))) continue;
+    // A longer continuation might have turned the warning into a violation.
+    if (answer === 'late' || (isReported && !isCutShort)) continue;
     limits.set(limitNameOf(subject), isCutShort ? `${message}; ${CUT_SHORT}` : message);
   }
   if (scenario.progress !== undefined) {

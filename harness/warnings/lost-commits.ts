@@ -1,12 +1,22 @@
 import { groupBy } from '../../base/maps.js';
 import type { ProgramTrouble } from '../../engine/programs/wait.js';
 import { formatDuration } from '../../engine/time.js';
-import type { Warning } from '../wording/warning.js';
+import { forbids, type Warning } from '../wording/warning.js';
+import type { Scenario } from '../schema/scenario.js';
 
 const SHOWN_MAX = 3;
 
-/** Returns a warning for each server that has acknowledged commits which the current primary does not have. */
-export function lostCommits({ lostCommits: all = [] }: ProgramTrouble): Warning[] {
+const ACCEPTED = 'lost commits';
+const ANSWERS =
+  '. If no commit may be lost, add strict: [lost-commit]; ' +
+  `if the loss is accepted, add notChecked: { ${ACCEPTED}: "the standby is asynchronous" }`;
+
+/**
+ * Returns a warning for each server that has acknowledged commits which the current primary does not have. Asynchronous
+ * replication loses commits by design, so the scenario must say whether that is accepted.
+ */
+export function lostCommits({ lostCommits: all = [] }: ProgramTrouble, scenario: Scenario): Warning[] {
+  const isAnswered = forbids(scenario, 'lost-commit') || scenario.notChecked?.[ACCEPTED] !== undefined;
   return Array.from(
     groupBy(all, ({ node }) => node),
     ([node, lost]): Warning => {
@@ -17,7 +27,8 @@ export function lostCommits({ lostCommits: all = [] }: ProgramTrouble): Warning[
       const count = lost.length === 1 ? 'a commit' : `${lost.length} commits`;
       const lack = node === primary ? 'it no longer has' : `the current primary, ${primary}, does not have`;
       const message = `${node} acknowledged ${count} that ${lack}: ${list}`;
-      return { kind: 'lost-commit', message, cause: 'failover', node, time, commits };
+      const warning: Warning = { kind: 'lost-commit', message, cause: 'failover', node, time, commits };
+      return isAnswered ? warning : { ...warning, message: message + ANSWERS, isQuestion: true };
     },
   );
 }

@@ -4,6 +4,8 @@ import type { ProgramTrouble } from '../../engine/programs/wait.js';
 import { atLine, errorKey, oneLine } from '../wording/warning-text.js';
 import type { Warning } from '../wording/warning.js';
 import { located, type Locate } from './located.js';
+import { optional, type CheckCoverage } from '../check/coverage.js';
+import type { JudgedRun } from '../check/scenario-run.js';
 
 /**
  * Returns the failures that a program survives: those of assertions, child processes and Go handlers.
@@ -12,6 +14,13 @@ import { located, type Locate } from './located.js';
  */
 export function programFailures(trouble: ProgramTrouble, end: Micros, locate: Locate | undefined): Warning[] {
   return [...assertions(trouble, end, locate), ...childCrashes(trouble, locate)];
+}
+
+/** A client's assertions are a check, once one of its operations has succeeded. */
+export function assertionCoverage({ hasAssertions = false }: ProgramTrouble, { result }: JudgedRun): CheckCoverage[] {
+  if (!hasAssertions) return [];
+  const hasSucceeded = result.history.some(({ type }) => type === 'ok');
+  return [optional('assertions', hasSucceeded ? null : 'no operation succeeded')];
 }
 
 function assertions(trouble: ProgramTrouble, end: Micros, locate: Locate | undefined): Warning[] {

@@ -1,4 +1,4 @@
-import type { Micros, StackFrame } from '../../engine/index.js';
+import type { Micros, StackFrame, Violation } from '../../engine/index.js';
 
 /** The kinds of warning. A run lists its warnings in this order, in which causes usually precede their symptoms. */
 export const WARNING_KINDS = [
@@ -26,6 +26,9 @@ export type WarningKind = (typeof WARNING_KINDS)[number];
 /** The kinds that no correct system has. They are violations in every scenario. */
 export const DEFECTS: readonly WarningKind[] = ['term', 'vote', 'assertion', 'crash', 'late-violation'];
 
+/** The kinds that say that clients were not served in time. */
+export const SERVICE_WARNINGS: readonly WarningKind[] = ['stall', 'late', 'queue'];
+
 /** Something that went wrong in a run, which no check forbids and no fault excuses. */
 export interface Warning {
   readonly kind: WarningKind;
@@ -33,6 +36,8 @@ export interface Warning {
   readonly message: string;
   /** Equal for warnings that have the same cause, also in different runs. */
   readonly cause: string;
+  /** Set if the scenario must say whether this is acceptable. Until it does, the result is undecided. */
+  readonly isQuestion?: true;
   readonly node?: string;
   readonly part?: string;
   /** The time of the first error or failed assertion. */
@@ -43,12 +48,18 @@ export interface Warning {
   readonly commits?: readonly { readonly time: Micros; readonly lsn: string; readonly statement: string }[];
 }
 
-/** The property that a stuck kind of request, key or replica violates in a campaign. */
+/** The property that a stuck kind of request, key or replica violates. */
 export const STUCK = 'progress/stuck';
 
 /** Returns the property that a forbidden kind of warning violates. */
 export function strictProperty(kind: WarningKind): string {
   return `strict/${kind}`;
+}
+
+/** Returns the violation for a warning that fails its run. */
+export function asViolation({ kind, isQuestion: _, ...fields }: Warning): Violation {
+  const ofSuspicion = SERVICE_WARNINGS.includes(kind) ? 'service' : 'symptom';
+  return { kind: DEFECTS.includes(kind) ? 'safety' : ofSuspicion, property: strictProperty(kind), ...fields };
 }
 
 /** True if a property only forbids an error status or a side effect, and so says nothing about the stored data. */

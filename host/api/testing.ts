@@ -8,7 +8,6 @@ import { UsageError } from '../../base/errors.js';
 import { definedFields } from '../../base/maps.js';
 import { runRepro, type Repro } from '../../analysis/diagnosis/index.js';
 import { withoutOutdatedFaults } from '../../analysis/diagnosis/repro/outdated-faults.js';
-import { testRuns } from '../../analysis/diagnosis/repro/test-code.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { PURPOSE } from '../../harness/run/purpose.js';
 import { checkArgument, checkOptions, rules } from '../tasks/check-options.js';
@@ -26,6 +25,8 @@ import { simulate } from './test-support/simulate.js';
 import { testConsole } from '../../base/node/realm-bridge.js';
 import { warnOfLimits } from './test-support/warn-of-limits.js';
 import { applySettings } from '../input/loading/apply-settings.js';
+import { runsOfTest } from '../../analysis/search/fixes/fix-budget.js';
+import { originOf } from '../../analysis/diagnosis/repro/origin.js';
 
 export { ScenarioFailure } from './test-support/scenario-failure.js';
 export type { ExplorationOptions } from './test-support/exploration-test.js';
@@ -126,10 +127,9 @@ export async function expectHoldsAsync(
 /**
  * Checks that a saved failure is gone, as `splitbrain replay` does. If the saved run passes, this function tries
  * variations of it, and then seeds of the campaign that found it. `splitbrain export --to test` writes such a test.
- * It prints a warning if the search is too short for this failure, or meets a violation of another property.
  *
- * @throws ScenarioFailure if the saved run fails, if another run violates `run.property`, or if the runs could not have
- *   failed, for example because the check was deleted or every request was refused
+ * @throws ScenarioFailure if any run fails, or if the fix is not confirmed: the search was too short, or its runs could
+ *   not have failed, for example because the check was deleted or every request was refused
  * @example
  * ```ts
  * import { scenarioNamed } from 'splitbrain/scenarios';
@@ -148,9 +148,9 @@ export async function expectFixed(
   try {
     checkOptions(options, { runs: rules.count, page: rules.string });
     checkArgument('run.property', run.property, rules.string);
-    const { runs = testRuns(nodeKindOf(scenario.protocol).needsMacrotask), page } = options;
-    const advice = adviceFor('expectFixed', page);
     const saved = reproOfRun(scenario, run);
+    const { runs = defaultRuns(scenario, saved), page } = options;
+    const advice = adviceFor('expectFixed', page);
     const asSaved = await applySettings(scenario, saved.settings ?? {});
     const { repro, notes } = withoutOutdatedFaults(asSaved, saved);
     for (const note of notes) testConsole().warn(`${scenario.name}: ${note}`);
@@ -173,7 +173,11 @@ function checkRun(scenario: Scenario, run: OneRun, page: string | undefined, cal
   const advice = adviceFor(called, page);
   expectCoverage(scenario, passingRun(scenario, repro, advice));
   if (repro.property !== undefined && isEarlier(repro))
-    testEarlierRun(scenario, repro, testRuns(nodeKindOf(scenario.protocol).needsMacrotask), advice);
+    testEarlierRun(scenario, repro, defaultRuns(scenario, repro), advice);
+}
+
+function defaultRuns({ protocol }: Scenario, repro: Repro): number {
+  return runsOfTest(nodeKindOf(protocol).needsMacrotask, originOf(repro));
 }
 
 /** @throws ScenarioFailure if the repro fails */
@@ -181,7 +185,9 @@ function passingRun(scenario: Scenario, repro: Repro, advice: Advice): ScenarioR
   const run = runRepro(scenario, repro, PURPOSE.test);
   if (fails(run, repro))
     throw new ScenarioFailure(failureText(scenario, repro, { ...advice, seen: run.violations[0] }));
-  if (run.warnings[0] !== undefined) testConsole().warn(`! ${scenario.name}: ${run.warnings[0].message}`);
+  const question = run.warnings.find(({ isQuestion }) => isQuestion);
+  if (question !== undefined) throw new ScenarioFailure(`? ${scenario.name}: undecided: ${question.message}`);
+  if (run.warnings[0] !== undefined) testConsole().warn(`${scenario.name}: warning: ${run.warnings[0].message}`);
   warnOfLimits(scenario, run.result.reportedNotChecked ?? []);
   return run;
 }

@@ -21,7 +21,7 @@ export function runawayReport(
     verdict: 'violation',
     expected: false,
     digest: null,
-    violations: [{ property: error.property, message: error.message }],
+    violations: [{ kind: 'safety', property: error.property, message: error.message }],
     reproduce,
   };
 }

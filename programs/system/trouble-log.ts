@@ -25,6 +25,7 @@ interface TroubledHost {
 /** Keeps the parts of `ProgramTrouble` that must outlive the processes of a host. */
 export class TroubleLog {
   readonly assertions: FailedAssertion[] = [];
+  hasAssertions = false;
   readonly servedErrors: ServedError[] = [];
   /** The first uncaught error or, if there is none, the first failing status. */
   childCrash: ChildCrash | undefined;

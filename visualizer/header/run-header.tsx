@@ -1,11 +1,10 @@
 import type { JSX } from 'preact';
-import type { TraceFooter, Violation } from '../../engine/index.js';
+import type { TraceFooter, RecordedViolation } from '../../engine/index.js';
 import { formatFrame } from '../../base/stack-frames.js';
-import { untestedAim } from '../../harness/check/untested-aim.js';
 import type { Published } from '../../analysis/report/embed/embed-run.js';
 import { describeViolation } from '../../analysis/report/model/sentences.js';
 import { isOriginalRun } from '../../analysis/report/model/original-run.js';
-import { shownVerdict, VERDICT_SIGNS, violationsText } from '../../analysis/report/model/shown-verdict.js';
+import { openPointOf, shownVerdict, violationsText } from '../../analysis/report/model/shown-verdict.js';
 import { BrandLink } from '../widgets/brand.js';
 import { ExportMenu } from './export-menu.js';
 import { SettingsMenu } from './settings-menu.js';
@@ -13,6 +12,8 @@ import { ViewButtons } from './view-buttons.js';
 import { goTo } from '../playback/go-to.js';
 import { SeedGrid } from '../interactive/seed-grid.js';
 import { useRun } from '../view/view-context.js';
+import { MARKS } from '../../analysis/report/html/verdict-marks.js';
+import { counted } from '../../checkers/values.js';
 
 /** The header of Inspect: scenario, seed, verdict and menus. */
 export function RunHeader({ hasSettings }: { readonly hasSettings: boolean }): JSX.Element {
@@ -107,7 +108,7 @@ function VerdictBadge(): JSX.Element {
   return (
     <p class={`verdict ${isExpected ? 'expected' : verdict}`} data-testid="verdict">
       <span class="verdict-sign" aria-hidden="true">
-        {isExpected ? '✓' : VERDICT_SIGNS[verdict]}
+        {isExpected ? '✓' : MARKS[verdict]}
       </span>
       <span>
         <strong>{isViolated ? violationsText(footer.violations) : verdict}</strong>
@@ -118,10 +119,11 @@ function VerdictBadge(): JSX.Element {
   );
 }
 
-function verdictSuffix({ verdict, ending, notChecked = [], stalls, warnings = stalls }: TraceFooter): string {
-  if (warnings !== undefined) return ', but no violation';
-  const untested = verdict === 'ok' ? untestedAim(notChecked, 'run') : undefined;
-  if (untested !== undefined) return `: ${untested}`;
+function verdictSuffix(footer: TraceFooter): string {
+  const { verdict, ending, notChecked = [], stalls, warnings = stalls } = footer;
+  const open = verdict === 'ok' ? openPointOf(footer) : undefined;
+  if (open !== undefined) return `: ${open}`;
+  if (warnings !== undefined) return `, but ${counted(warnings.length, 'warning')}`;
   if (ending !== 'finished' && ending !== 'violation') return ` (${ending.replaceAll('-', ' ')})`;
   return verdict === 'ok' && notChecked.length === 0 ? ': no violation found' : '';
 }
@@ -159,7 +161,7 @@ function Violations(): JSX.Element | null {
   );
 }
 
-function ViolationLine(props: { readonly violation: Violation }): JSX.Element {
+function ViolationLine(props: { readonly violation: RecordedViolation }): JSX.Element {
   const view = useRun();
   const { violation } = props;
   const place = view.model.placeOf(violation);

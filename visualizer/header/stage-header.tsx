@@ -45,7 +45,7 @@ export function StageSummary(): JSX.Element | null {
   ) : null;
 }
 
-/** Names the violated properties, but only once playback has reached the violation. A warning shows at the end. */
+/** Names the violated properties, but only once playback has reached the violation. An open point shows at the end. */
 function ViolationBadge(): JSX.Element | null {
   const { model, player } = useRun();
   const { footer } = model.record;
@@ -53,7 +53,7 @@ function ViolationBadge(): JSX.Element | null {
     const reached = footer.violations.filter((one) => model.placeOf(one) <= player.cursor.value);
     if (reached.length > 0) return `✗ ${violationsText(reached)}`;
     const isOver = player.cursor.value === model.events.length - 1;
-    return isOver && shownVerdict(footer) === 'warning' ? '! warning' : '';
+    return isOver && footer.verdict === 'ok' && shownVerdict(footer) === 'undecided' ? '? undecided' : '';
   }).value;
   return text === '' ? null : (
     <p class="stage-violation" data-testid="verdict">

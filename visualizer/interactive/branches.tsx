@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { formatSeconds } from '../../base/format-time.js';
-import { shownVerdict, VERDICT_SIGNS } from '../../analysis/report/model/shown-verdict.js';
+import { shownVerdict } from '../../analysis/report/model/shown-verdict.js';
 import type { Repro } from '../../analysis/diagnosis/index.js';
 import { faultNoteOf } from '../../engine/faults/fault-note.js';
 import { messageActionText } from '../../analysis/diagnosis/explain/partition-in-words.js';
@@ -14,6 +14,7 @@ import type { Fork, InteractiveRun, Branch } from './interactive-run.js';
 import { nameOfRun, saveFile } from '../widgets/save-file.js';
 import { useRun } from '../view/view-context.js';
 import { isGivenStateName } from '../../scenarios/introductions.js';
+import { MARKS } from '../../analysis/report/html/verdict-marks.js';
 
 /** The branch bar, with one button for each branch of the run. */
 export function Branches({ live }: { readonly live: InteractiveRun }): JSX.Element {
@@ -72,8 +73,7 @@ function BranchButton({ live, branch }: { readonly live: InteractiveRun; readonl
   const verdict = shownVerdict(branch.record.footer);
   return (
     <button type="button" aria-pressed={branch === live.shown.value} onClick={() => (live.shown.value = branch)}>
-      <span aria-label={verdict}>{VERDICT_SIGNS[verdict]}</span>{' '}
-      {branchLabel(branch, live.branches.value.indexOf(branch))}
+      <span aria-label={verdict}>{MARKS[verdict]}</span> {branchLabel(branch, live.branches.value.indexOf(branch))}
     </button>
   );
 }

@@ -1,11 +1,11 @@
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
-import { VERDICT_SIGNS } from '../../analysis/report/model/shown-verdict.js';
 import type { SeedVerdict } from '../live/live-engine.js';
 import { writeAddress } from '../source/address.js';
 import { useRun } from '../view/view-context.js';
 import { updateSignal } from '../widgets/update-signal.js';
+import { MARKS } from '../../analysis/report/html/verdict-marks.js';
 
 const SEEDS = 60;
 
@@ -32,13 +32,13 @@ export function SeedList(): JSX.Element {
       {verdicts.value.map(({ seed, shown: verdict, expected, says }) => (
         <li key={seed}>
           <a
-            class={expected && verdict !== 'warning' ? 'ok' : verdict}
+            class={expected && verdict !== 'undecided' ? 'ok' : verdict}
             href={addressOf(model.record.repro!, seed)}
             aria-current={seed === model.record.header.seed ? 'true' : undefined}
             aria-label={`seed ${seed}: ${verdict}${says === null ? '' : `, ${says}`}`}
             title={says ?? verdict}
           >
-            {VERDICT_SIGNS[verdict]} {seed}
+            {MARKS[verdict]} {seed}
           </a>
         </li>
       ))}

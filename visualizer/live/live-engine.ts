@@ -37,7 +37,7 @@ import { comparisonOf, type Comparison, type PageStory } from '../../analysis/re
 import type { PageAction } from '../../analysis/report/model/page-action.js';
 import { recordNarration } from '../../analysis/report/model/captions/record-narration.js';
 import { describeViolation } from '../../analysis/report/model/sentences.js';
-import { shownVerdict, type ShownVerdict } from '../../analysis/report/model/shown-verdict.js';
+import { shownVerdict } from '../../analysis/report/model/shown-verdict.js';
 import { verdictPage } from '../../analysis/report/html/pages/verdict-page.js';
 import { DroppedHistory, type HistoryChoices } from './dropped-history.js';
 import { endScript, engineActions, isPossible, leaveScript } from './engine-actions.js';
@@ -61,6 +61,7 @@ import { ReloadedProtocols, type Evaluation } from '../../harness/instances/relo
 import { asBuiltIn } from '../../harness/wording/edit-advice.js';
 import { withNodesOfState, withoutSplitVote } from './nodes-of-state.js';
 import { continuedRepro } from '../interactive/changed-repro.js';
+import type { RunVerdict } from '../../harness/check/scenario-run.js';
 
 /** The run that results when the user intervenes, for example by crashing a node. */
 export interface ChangedRun {
@@ -76,7 +77,7 @@ export interface ChangedRun {
 export interface SeedVerdict {
   readonly seed: string;
   readonly verdict: 'ok' | 'violation' | 'undecided';
-  readonly shown: ShownVerdict;
+  readonly shown: RunVerdict;
   readonly expected: boolean;
   /** The first violation, the reason for an undecided verdict, or the first warning, if any. */
   readonly says: string | null;
@@ -402,7 +403,7 @@ export class LiveEngine {
       ...recordNarration(checked),
       ...parts,
       ...reproduceLine(checked, settings),
-      notes: [...planNotes(checked), ...notesOf(checked.result)],
+      notes: [...planNotes(checked), ...notesOf(checked.result, checked.scenario)],
     };
   }
 }

@@ -7,7 +7,7 @@ import {
   type TraceEvent,
   type TraceFooter,
   type TraceHeader,
-  type Violation,
+  type RecordedViolation,
 } from '../../engine/index.js';
 import { TRACE_FORMAT, TRACE_VERSION } from '../../engine/trace/record.js';
 import { KINDS } from '../../engine/trace/log.js';
@@ -289,7 +289,7 @@ function readFooter(footer: unknown, events: readonly TraceEvent[], notices: str
             property: String(violation['property'] ?? 'unnamed property'),
             message: String(violation['message'] ?? ''),
             stack: Array.isArray(violation['stack']) ? violation['stack'].filter(isRecord) : undefined,
-          }) as unknown as Violation,
+          }) as unknown as RecordedViolation,
       )
     : [];
   return {

@@ -1,6 +1,7 @@
 import type { Violation } from '../../../engine/index.js';
 import type { ScenarioRun } from '../../../harness/index.js';
-import { DETERMINISM, failedWith } from '../../../harness/run/unrepeated.js';
+import { DETERMINISM } from '../../../harness/run/unrepeated.js';
+import { failedWith } from '../../../harness/verdict/decide.js';
 
 export { DETERMINISM };
 
@@ -16,7 +17,7 @@ export function comparedModes(run: ScenarioRun, again: ScenarioRun): ScenarioRun
   const { trace } = result;
   const event = trace === null || again.result.trace === null ? null : trace.firstDifference(again.result.trace);
   const shown = event === null || event > trace!.length ? {} : { event, time: trace!.event(event).time };
-  return failedWith(run, { property: DETERMINISM, ...causeOf(run, again), ...shown });
+  return failedWith(run, { kind: 'determinism', property: DETERMINISM, ...causeOf(run, again), ...shown });
 }
 
 /** Names the exception that only one of the runs threw or, if there is none, the usual causes of a difference. */

@@ -10,7 +10,7 @@ import { NO_ADDITIONS, type SwarmPlan } from '../../../harness/swarm/swarm-plan.
 import type { Repro } from './repro.js';
 
 /** The fields of a repro that say what runs, and who chose that. */
-export type ReproPlan = Pick<Repro, 'plan' | 'faults' | 'clients' | 'fuzzed'>;
+type ReproPlan = Pick<Repro, 'plan' | 'faults' | 'clients' | 'fuzzed'>;
 
 type Answers = Map<ProfileQuestion<unknown>, unknown>;
 
@@ -44,7 +44,7 @@ export function judgeRepro(
 }
 
 /** Returns the parts of a repro that an excuse may change, or undefined if the user has written its plan. */
-export function additionsIn(scenario: Scenario, repro: ReproPlan): Added | undefined {
+function additionsIn(scenario: Scenario, repro: ReproPlan): Added | undefined {
   const { fuzzed, plan } = repro;
   // An explicit plan does not say which of its lasting faults are the scenario's own.
   const mayHaveOwnFaults = plan !== undefined && descriptionOf(scenario).timeline.hasLastingFault;

@@ -1,18 +1,16 @@
 import type { ChoicesOptions } from '../../../engine/index.js';
 import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '../../../harness/index.js';
-import { withTrialClaim } from '../../../harness/judge/trial-warnings.js';
 import { addedBy } from '../../../harness/check/added.js';
 import { withPlan } from '../../../harness/run/plan.js';
-import { stuckRuleOf } from '../../../harness/run/purpose.js';
 import { comparedModes, DETERMINISM } from './determinism.js';
-import { additionsIn, judgeRepro, type ReproPlan } from './judge-repro.js';
+import { judgeRepro } from './judge-repro.js';
 import type { Repro } from './repro.js';
-import { withLivenessWaived } from './waived-liveness.js';
+import { waiverOf } from './waived-liveness.js';
 import { optionsToShow } from '../../../harness/check/scenario-run.js';
+import { stuckRuleOf } from '../../../harness/warnings/defects.js';
 
 /** Returns the scenario that a repro runs, with the repro's explicit plan applied if it has one. */
-export function scenarioOf(written: Scenario, repro: ReproPlan): Scenario {
-  const scenario = withTrialClaim(written, additionsIn(written, repro) ?? {});
+export function scenarioOf(scenario: Scenario, repro: Pick<Repro, 'plan'>): Scenario {
   return repro.plan === undefined ? scenario : withPlan(scenario, repro.plan);
 }
 
@@ -50,16 +48,16 @@ export function executeRepro(scenario: Scenario, repro: Repro, options: Partial<
   const all = {
     ...(repro.fuzzed && own.sought === undefined && stuckRuleOf(scenario)),
     ...own,
+    ...waiverOf(repro),
     warnings,
     continuesBriefly: !warnings,
     ...options,
     choices: { ...own.choices, ...options.choices },
   };
   const planned = scenarioOf(scenario, repro);
-  if (repro.property !== DETERMINISM) return withLivenessWaived(runScenario(planned, all), repro);
+  if (repro.property !== DETERMINISM) return runScenario(planned, all);
   const { executionMode = 'direct', trace = 'events' } = options;
   const run = runScenario(planned, { ...all, executionMode, trace });
   const other = executionMode === 'direct' ? 'recorded' : 'direct';
-  const compared = comparedModes(run, runScenario(planned, { ...all, executionMode: other, trace: 'events' }));
-  return withLivenessWaived(compared, repro);
+  return comparedModes(run, runScenario(planned, { ...all, executionMode: other, trace: 'events' }));
 }

@@ -30,11 +30,6 @@ interface TestCall {
 /** Marks the place of a secret while a test is formatted. */
 const SECRET = 'secret in ';
 
-/** Returns the number of runs in which a test searches for a repro's failure. */
-export function testRuns(hasPrograms: boolean): number {
-  return hasPrograms ? 50 : 200;
-}
-
 /**
  * Generates a vitest regression test from a repro. The test fails until the bug is fixed.
  *
@@ -68,7 +63,7 @@ function readingCode(path: string): string {
 function writtenTest(repro: Repro, code: ScenarioCode): string {
   const { format: _, version: __, scenario, file: ___, digest: ____, recordedWith: _____, ...run } = repro;
   const hasPrograms = code.needsMacrotask === true;
-  const call = repro.property === undefined ? singleRunCall(run, hasPrograms) : searchCall(run, hasPrograms);
+  const call = repro.property === undefined ? singleRunCall(run, hasPrograms) : searchCall(run);
   const fromScenarios = [...code.named, ...call.named].join(', ');
   const imports = [
     ...(fromScenarios === '' ? [] : [`import { ${fromScenarios} } from 'splitbrain/scenarios';`]),
@@ -90,10 +85,10 @@ test(${[quoted(title), ...call.testOptions].join(', ')}, ${call.isAsync ? 'async
 `;
 }
 
-function searchCall(run: Partial<Repro>, hasPrograms: boolean): TestCall {
+function searchCall(run: Partial<Repro>): TestCall {
   return {
     name: 'expectFixed',
-    args: ['scenario', runCode(run), `{ runs: ${testRuns(hasPrograms)} }`],
+    args: ['scenario', runCode(run)],
     isAsync: true,
     named: [],
     comments: ['// An edit can make one run pass by luck, so the test also searches for the failure in further runs.'],

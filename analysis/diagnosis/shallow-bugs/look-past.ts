@@ -8,6 +8,7 @@ import { executeRepro } from '../repro/run-repro.js';
 import { causeIn } from '../shrink/cause.js';
 import { PROCESS_FAILURE, suspectedBugs, type ObservedFailure } from './shallow-bugs.js';
 import { optionsForCause } from '../../../harness/run/purpose.js';
+import { AS_WRITTEN } from '../../../harness/swarm/adds-faults.js';
 
 /** The shallow bug that a failure needs, and the campaign that it cannot stop. */
 export interface WayPast {
@@ -75,7 +76,7 @@ async function observe(scenario: Scenario, repro: Repro, tools: LookPastTools): 
 /** A key of `swarm` would turn the fuzzer's faults on in a scenario that has none. */
 function withoutNewFaults({ swarm }: Scenario, settings: Settings): Settings {
   const addsSwarm = swarm === undefined && Object.keys(settings).some((key) => key.startsWith('swarm.'));
-  return addsSwarm ? { 'swarm.strategies': 'as-written' } : {};
+  return addsSwarm ? { 'swarm.strategies': AS_WRITTEN } : {};
 }
 
 function withOtherSeeds({ overrides: _, others: __, ...repro }: Repro): Repro[] {

@@ -72,7 +72,7 @@ function counterexampleOf(run: ScenarioRun): { evidence: ReadonlySet<number>; fa
   const judgement = check === undefined ? null : checkRunHistory(check, result.history, result, true);
   const breach = judgement?.breaches[0];
   if (breach === undefined) return { evidence: new Set() };
-  const evidence = new Set(evidenceOf({ ...run, judgement, violations: [breach] }));
+  const evidence = new Set(evidenceOf({ ...run, judgement, violations: [{ ...violations[0]!, ...breach }] }));
   return { evidence, failure: timeOfViolation(breach, result.history) };
 }
 

@@ -2,7 +2,7 @@ import type { Micros, Violation } from '../../../engine/index.js';
 import { partsOf } from '../../../engine/layout/parts-of.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../../harness/index.js';
 import { historyCheckOf } from '../../../harness/history/history-checks.js';
-import { isAboutService, isLivenessViolation } from '../../../harness/check/liveness.js';
+import { isAboutService, isLiveness } from '../../../harness/check/liveness.js';
 import { SERVICE_CAUSES } from '../../../harness/warnings/liveness-report.js';
 import { recoveryStart as startOfRecovery } from '../../../harness/liveness/recovery-period.js';
 import { beforeFinalReads } from '../../../harness/description/final-reads.js';
@@ -63,7 +63,7 @@ export function outcomeOf(run: ScenarioRun): ShrinkOutcome {
   const [first] = run.violations;
   const { marks, events, virtualTime } = run.result;
   const counted = { cause: causeOf(run), marks: [...marks.keys()], events };
-  if (first !== undefined && isLivenessViolation(run, first)) {
+  if (first !== undefined && isLiveness(first)) {
     // Treat all convergence failures of a property as one cause, whatever values the replicas hold.
     const cause = counted.cause && (first.evidence === undefined ? beginningOf(counted.cause) : first.property);
     const stuck = first.cause === SERVICE_CAUSES.stuck && { isStuck: true as const };

@@ -22,11 +22,12 @@ import { added, small } from './reports.js';
 export const fuzzShape = z.object({
   scenario: z.string(),
   bug: z.string().optional(),
-  verdict: z
-    .enum(['ok', 'violation', 'undecided'])
-    .describe(
-      'The overall verdict. It is undecided if more than 5% of the runs are (with strict, if any is), or if a required check never had any data to examine',
-    ),
+  verdict: z.enum(['ok', 'violation', 'undecided']).describe('The outcome: ✓, ✗ or ?'),
+  whyUndecided: z.string().optional().describe('The main reason for an undecided verdict'),
+  lacksRequiredCheck: z
+    .literal(true)
+    .optional()
+    .describe('A check that the scenario requires could not have failed in any run'),
   runs: count,
   undecided: count,
   undecidedFor: objects({

@@ -1,5 +1,4 @@
 import { levelCoverage, notCheckedIn } from '../../../harness/check/coverage.js';
-import { isRequestCoverage } from '../../../harness/check/request-coverage.js';
 import { runGaps } from '../../../harness/reach/gaps.js';
 import { ReachRecord } from '../../../harness/reach/reach-record.js';
 import { disabledBugOfRun } from '../../../harness/check/disabled-bug.js';
@@ -8,6 +7,7 @@ import type { RunReport } from './reports.js';
 import { groupBy } from '../../../base/maps.js';
 import { TIMED_OUT } from '../../../engine/operations/is-served.js';
 import { errorKey, oneLine } from '../../../harness/wording/warning-text.js';
+import { isPrecondition } from '../../../harness/check/checks-nothing.js';
 
 const ERRORS_MAX = 3;
 
@@ -40,7 +40,7 @@ function checkedBy({ scenario, coverage, judgement, properties }: ScenarioRun): 
   const violated = new Set(properties.filter(({ verdict }) => verdict === 'violation').map(({ property }) => property));
   const level = judgement === null ? undefined : levelCoverage(scenario, coverage);
   return coverage
-    .filter((one) => one.reason === null && !isRequestCoverage(one))
+    .filter((one) => one.reason === null && !isPrecondition(one))
     .flatMap((one) =>
       one === level ? judgement!.judged : violated.has(one.check) ? `${one.check} (violation)` : one.check,
     );

@@ -104,6 +104,8 @@ export const exploreShape = search.extend({
     })
     .optional()
     .describe("The random runs at the scenario's real size that followed the exhaustive searches"),
+  lacksSamples: z.literal(true).optional().describe('The time ended before enough of those runs had been made'),
+  whyUndecided: z.string().optional().describe('The reason why a search that has finished is undecided'),
   defaultsNotReached: z.record(z.string(), count).optional().describe('The default bounds that exceed `bounds`'),
   oldCheckpoint: search
     .pick({ bounds: true, transport: true })

@@ -38,6 +38,7 @@ export const stack = objects({
 }).describe('If protocol code threw, its stack frames, innermost first');
 
 export const violation = z.object({
+  kind: z.enum(['safety', 'final-state', 'service', 'symptom', 'determinism']),
   property: z.string().describe('The invariant or consistency level that was violated'),
   message: z.string(),
   time: micros.optional(),
@@ -60,6 +61,7 @@ export const violation = z.object({
 });
 
 const warning = {
+  isQuestion: z.literal(true).optional().describe('The result is undecided until the scenario answers this'),
   kind: z.enum(WARNING_KINDS),
   message: z.string(),
   cause: z.string().describe('Equal for warnings that have the same cause'),

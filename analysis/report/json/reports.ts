@@ -343,6 +343,8 @@ const seedsShape = z.object({
   kind: z.literal('seeds'),
   scenario: z.string(),
   bug: z.string().optional(),
+  verdict,
+  whyUndecided: z.string().optional().describe('The main reason for an undecided verdict'),
   runs: count,
   failures: listOf(outcome).describe("Seeds whose outcome did not match the scenario's expectation"),
   undecided: count,
@@ -358,6 +360,7 @@ const seedsShape = z.object({
 export const runOutputShape = z.union([runShape, experimentShape, runawayShape, seedsShape]);
 
 export const replayShape = z.object({
+  verdict: verdict.describe('The outcome of the replay, which gives the exit status'),
   file: z.string(),
   of: z.enum(['trace', 'repro']),
   same: z.boolean(),
@@ -425,3 +428,5 @@ export type StoryLine = z.infer<typeof storyLine>;
 export type CaptionLine = z.infer<typeof caption>;
 export type PartReport = z.infer<typeof part>;
 export type Phase = z.infer<typeof phase>;
+/** The result of a replay before its verdict, which may depend on a search. */
+export type ReplayFacts = Omit<ReplayReport, 'verdict'>;

@@ -1,5 +1,5 @@
 import { median } from '../../../harness/statistics.js';
-import type { TraceEvent, Violation } from '../../../engine/index.js';
+import type { TraceEvent, RecordedViolation } from '../../../engine/index.js';
 import type { PageRecord } from '../embed/embed-run.js';
 import { Background } from './background.js';
 import { causalChain } from './causes.js';
@@ -58,7 +58,7 @@ export interface RunModel {
   timeOf(at: number): number;
   chainOf(at: number): readonly number[];
   /** The position of the event at which a violation becomes visible. */
-  placeOf(violation: Violation): number;
+  placeOf(violation: RecordedViolation): number;
 }
 
 export function buildRunModel(record: PageRecord): RunModel {
@@ -83,7 +83,7 @@ export function buildRunModel(record: PageRecord): RunModel {
   const lastAt = (time: number): number => firstAbove(times, time) - 1;
   const termNameOf = (node: string): string => (copies.get(node)?.part ?? record.about ?? header).termName ?? 'term';
   const operations = findOperations(record.history, events);
-  const placeOf = (violation: Violation): number => {
+  const placeOf = (violation: RecordedViolation): number => {
     const noticed = violation.event === undefined ? undefined : positionOf(violation.event);
     if (noticed !== undefined) return noticed;
     // A contradiction does not exist until the last of its operations has returned. For example, the evidence for a

@@ -1,5 +1,5 @@
 import { isRecord } from '../../../base/objects.js';
-import type { TraceEvent, Violation } from '../../../engine/index.js';
+import type { TraceEvent, RecordedViolation } from '../../../engine/index.js';
 import { faultEventInWords } from '../../diagnosis/explain/partition-in-words.js';
 import { TERMINATION_SIGNAL } from '../../../engine/nodes/signals.js';
 import { TIMEOUT_PREFIX } from '../../../engine/protocol/runtime.js';
@@ -10,7 +10,7 @@ import { LOST_BY_INTERVENTION } from '../../../engine/trace/record.js';
  * Formats a violation as `property: message`, unless the message already starts with the property name. In a composed
  * system, the part is added unless the text already names it.
  */
-export function describeViolation({ property, message, part }: Violation): string {
+export function describeViolation({ property, message, part }: RecordedViolation): string {
   const isNamed = message.startsWith(property) || message.startsWith(`not ${property}`);
   const text = isNamed ? message : `${property}: ${message}`;
   return part === undefined || property.startsWith(`${part}/`) || message.includes(` boundary of ${part}`)

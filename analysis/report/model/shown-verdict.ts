@@ -1,21 +1,14 @@
-import type { TraceFooter, Violation } from '../../../engine/index.js';
-import { untestedAim } from '../../../harness/check/untested-aim.js';
-import { MARKS } from '../html/verdict-marks.js';
+import type { TraceFooter, RecordedViolation } from '../../../engine/index.js';
 import type { RunReport } from '../json/reports.js';
+import { openPoint } from '../../../harness/verdict/open-point.js';
 
-/** A verdict as it is shown. A run that passes with a warning or an untested aim must not look like a success. */
-export type ShownVerdict = TraceFooter['verdict'] | 'warning';
+/** Returns the outcome of a recorded run, as `run` reports it. */
+export function shownVerdict(footer: TraceFooter): TraceFooter['verdict'] {
+  return footer.verdict === 'ok' && openPointOf(footer) !== undefined ? 'undecided' : footer.verdict;
+}
 
-export const VERDICT_SIGNS: Readonly<Record<ShownVerdict, string>> = { ...MARKS, warning: '!' };
-
-export function shownVerdict({
-  verdict,
-  stalls = [],
-  warnings = stalls,
-  notChecked = [],
-}: Pick<TraceFooter, 'verdict' | 'stalls' | 'warnings' | 'notChecked'>): ShownVerdict {
-  const needsAttention = warnings.length > 0 || untestedAim(notChecked, 'run') !== undefined;
-  return verdict === 'ok' && needsAttention ? 'warning' : verdict;
+export function openPointOf({ notChecked, questions = [] }: TraceFooter): string | undefined {
+  return openPoint({ notChecked, warnings: questions.map(() => ({ isQuestion: true })) }, 'run');
 }
 
 /**
@@ -28,7 +21,7 @@ export function violationName({ property, message, part }: RunReport['violations
 }
 
 /** Returns the text of a badge: `not linearizable`, or `violation: Election Safety` if no phrase says that it failed. */
-export function violationsText(violations: readonly Violation[]): string {
+export function violationsText(violations: readonly RecordedViolation[]): string {
   const phrases = violations.map(({ property, message }) => /^not [\w-]+/.exec(message)?.[0] ?? property);
   const names = [...new Set(phrases)];
   const text = `${names.slice(0, 2).join(', ')}${names.length > 2 ? ' …' : ''}`;

@@ -4,7 +4,7 @@
  */
 import { isRecord } from '../../../base/objects.js';
 import { legible } from '../../../checkers/report/legible.js';
-import type { Role, RunResult, TraceEvent, TraceKind, TraceLayout, Violation } from '../../../engine/index.js';
+import type { Role, RunResult, TraceEvent, TraceKind, TraceLayout, RecordedViolation } from '../../../engine/index.js';
 import { actionInWords } from '../../diagnosis/explain/plan-in-words.js';
 import { inWords } from '../../diagnosis/explain/words.js';
 import { MEMBERSHIP_MARKS } from '../../../engine/membership/membership-config.js';
@@ -151,7 +151,7 @@ interface StorySource {
   readonly roles: ReadonlyMap<string, RoleStyle>;
   termNameOf(node: string): string;
   positionOf(id: number): number | undefined;
-  placeOf(violation: Violation): number;
+  placeOf(violation: RecordedViolation): number;
   lastAt(time: number): number;
 }
 

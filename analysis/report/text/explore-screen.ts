@@ -1,5 +1,4 @@
 import { DEADLOCK } from '../../../harness/check/explored-run.js';
-import { untestedAim } from '../../../harness/check/untested-aim.js';
 import { KNOWN_VIOLATIONS } from '../../search/explore/known-violations.js';
 import type { SearchProgress } from '../../search/explore/search/search-types.js';
 import { boundsText } from '../explore-summary.js';
@@ -9,6 +8,7 @@ import { coverageLines, reachedLines } from './coverage-lines.js';
 import { copyLines, counted, flowed, many, paragraph, spanText } from './layout.js';
 import { legibleReport } from './legible-report.js';
 import type { Terminal } from './terminal.js';
+import { paintedSign } from './painted-sign.js';
 
 const MEGABYTE = 1_048_576;
 const RESUME_ADVICE = {
@@ -32,35 +32,17 @@ export function exploreScreen(explored: ExploreReport, terminal: Terminal, isBui
   const { paint } = terminal;
   const report = legibleReport(explored);
   const { verdict, states, seconds, counterexample } = report;
-  const reservation = reservationOf(report);
-  const [mark, outcome] = {
-    ok: reservation ? [paint('yellow', '!'), paint('yellow', reservation)] : [paint('green', '✓'), verdict],
-    violation: [paint('red', '✗'), `violation: ${counterexample?.property}`],
-    undecided: [paint('magenta', '?'), verdict],
+  const outcome = {
+    ok: verdict,
+    violation: `violation: ${counterexample?.property}`,
+    undecided: report.whyUndecided === undefined ? verdict : `undecided: ${report.whyUndecided}`,
   }[verdict];
   return [
-    `${mark} ${paint('bold', report.scenario)}   ${many(states, 'state')} in ${seconds.toFixed(1)} s   ${outcome}`,
+    `${paintedSign(verdict, terminal)} ${paint('bold', report.scenario)}   ${many(states, 'state')} in ${seconds.toFixed(1)} s   ${outcome}`,
     ...paragraph(report.summary, 2, terminal),
     ...(report.oldCheckpoint === undefined ? [] : flowed('notice', restartNotice(report.oldCheckpoint), terminal)),
     ...(counterexample === undefined ? coverage(report, terminal, isBuiltIn) : violationLines(report, terminal)),
   ].join('\n');
-}
-
-/** Returns the reason why a search without a violation gets no ✓, if there is one. */
-function reservationOf({
-  from,
-  samples,
-  needsClock,
-  defaultsNotReached,
-  notChecked,
-}: ExploreReport): string | undefined {
-  if (from?.violates !== undefined) return `no violation in the search, but the repro itself violates ${from.violates}`;
-  const sampled = samples?.otherViolations?.map(({ property }) => property).join(', ');
-  if (sampled !== undefined) return `no violation in the search, but a sample violates ${sampled}`;
-  const untested = untestedAim(notChecked, 'campaign');
-  if (untested !== undefined) return `no violation, but ${untested}`;
-  if (needsClock) return 'no violation, but clocks stood still';
-  return defaultsNotReached && 'no violation, but below the default bounds';
 }
 
 function restartNotice(old: NonNullable<ExploreReport['oldCheckpoint']>): string {

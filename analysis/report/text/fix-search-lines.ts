@@ -1,7 +1,6 @@
 import { EARLIER_RULES_ADVICE, NO_EVIDENCE_OF_FIX } from './earlier-rules-text.js';
 import { legible } from '../../../checkers/report/legible.js';
 import { originText } from '../../diagnosis/repro/origin.js';
-import { untestedAim } from '../../../harness/check/untested-aim.js';
 import type { FixSearchReport } from '../json/fix-search-report.js';
 import { fileLines } from '../reproduce.js';
 import { shellWord } from '../shell-words.js';
@@ -9,21 +8,23 @@ import { assumesLines } from './coverage-lines.js';
 import { grouped, label, many, paragraph, prose } from './layout.js';
 import { legibleReport } from './legible-report.js';
 import type { Terminal } from './terminal.js';
+import { paintedSign } from './painted-sign.js';
+import { openPoint } from '../../../harness/verdict/open-point.js';
+import { fixVerdict } from '../../search/fixes/fix-verdict.js';
+import type { RunVerdict } from '../../../harness/check/scenario-run.js';
 
 type Counts = Omit<FixSearchReport, 'failures'> & { readonly failures: readonly { readonly property: string }[] };
-
-const COLOURS = { '✓': 'green', '✗': 'red', '!': 'yellow', '?': 'magenta' } as const;
 
 /** A failure counts as rare if its campaign took more seeds than this. */
 const COMMON_SEEDS_MAX = 100;
 const RARE_FAILURE = 'the failure was rare, so an edit that only makes it rarer can pass too';
 
 /** The conclusion of a replay. */
-export type ReplayVerdict = readonly [sign: keyof typeof COLOURS, sentence: string];
+export type ReplayVerdict = readonly [verdict: RunVerdict, sentence: string];
 
-export function verdictLines([sign, sentence]: ReplayVerdict, terminal: Terminal): string[] {
+export function verdictLines([verdict, sentence]: ReplayVerdict, terminal: Terminal): string[] {
   const [first = '', ...rest] = paragraph(sentence, 4, terminal);
-  return [`${terminal.paint(COLOURS[sign], sign)} ${first.trimStart()}`, ...rest];
+  return [`${paintedSign(verdict, terminal)} ${first.trimStart()}`, ...rest];
 }
 
 export function triedText({ variations, seeds }: Pick<FixSearchReport, 'variations' | 'seeds'>): string {
@@ -57,38 +58,29 @@ export function provisionalLine(
 }
 
 /** @param property the property of the repro */
-export function searchVerdict(search: Counts, property: string): ReplayVerdict {
+export function searchSentence(search: Counts, property: string): string {
   const { result, seedsPassed, seedsNeeded, failures } = search;
   if (search.onlyOtherRequests)
-    return [
-      '✗',
-      `the requests of the saved run now pass, but other requests violate ${property}: there is a second bug`,
-    ];
+    return `the requests of the saved run now pass, but other requests violate ${property}: there is a second bug`;
   if (result === 'found' && search.outsideState !== undefined)
-    return [
-      '✗',
-      `the saved run passes, but ${failures[0]?.property} is violated if each node and restart has its own modules`,
-    ];
+    return `the saved run passes, but ${failures[0]?.property} is violated if each node and restart has its own modules`;
   if (result === 'found')
-    return [
-      '✗',
-      `the saved run passes, but another run violates ${failures[0]?.property ?? property}: the bug remains, or there is a second one`,
-    ];
+    return `the saved run passes, but another run violates ${failures[0]?.property ?? property}: the bug remains, or there is a second one`;
   const notFound = notFoundText(search, property);
   if (failures.length > 0) {
     const others = failures.map((failure) => failure.property).join(', ');
-    return ['✗', `other runs violate ${others}, although there is ${notFound}`];
+    return `other runs violate ${others}, although there is ${notFound}`;
   }
   if (result === 'unchecked')
-    return ['?', 'undecided: the saved run passes, but the runs of the search could not have shown the failure'];
-  if (result === 'earlier-rules') return ['?', `undecided: there is ${notFound}, but ${NO_EVIDENCE_OF_FIX}`];
-  if (search.interrupted) return ['?', `undecided: so far, there is ${notFound}`];
-  if (result === 'gone' && search.outsideState) return ['!', `${notFound}, but state is kept outside the nodes`];
-  const gap = untestedAim(search.notChecked, 'campaign') ?? 'a gap could hide the failure';
-  if (result === 'gone' && search.notChecked.length > 0) return ['!', `${notFound}, but ${gap}`];
-  if (result === 'gone') return ['✓', `the failure is gone: ${notFound}`];
-  const passed = `${many(seedsPassed, 'seed')} passed, and ${grouped(seedsNeeded)} are needed`;
-  return ['!', `${notFound}, but that is too little to confirm a fix: ${passed}`];
+    return 'undecided: the saved run passes, but the runs of the search could not have shown the failure';
+  if (result === 'earlier-rules') return `undecided: there is ${notFound}, but ${NO_EVIDENCE_OF_FIX}`;
+  if (search.interrupted) return `undecided: so far, there is ${notFound}`;
+  if (result === 'too-short') {
+    const passed = `${many(seedsPassed, 'seed')} passed, and ${grouped(seedsNeeded)} are needed`;
+    return `undecided: there is ${notFound}, but that is too little to confirm a fix: ${passed}`;
+  }
+  if (search.outsideState === undefined && search.notChecked.length === 0) return `the failure is gone: ${notFound}`;
+  return `undecided: there is ${notFound}, but ${openPoint(search, 'campaign') ?? 'a gap could hide the failure'}`;
 }
 
 /**
@@ -107,7 +99,7 @@ export function fixSearchLines(
   const mayBeRarer = result === 'gone' && isRare(search.origin);
   const advisesMore = (result === 'too-short' || mayBeRarer) && failures.length === 0 && !search.interrupted;
   return [
-    ...verdictLines(searchVerdict(search, legible(property)), terminal),
+    ...verdictLines([fixVerdict(search), searchSentence(search, legible(property))], terminal),
     ...failures.flatMap((failure) => failureLines(failure, terminal)),
     ...(search.outsideState ? prose('modules', search.outsideState.message, terminal) : []),
     ...notChecked.flatMap(({ check, reason }, i) =>

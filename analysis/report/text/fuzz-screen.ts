@@ -30,8 +30,7 @@ import {
 } from './layout.js';
 import { legibleReport } from './legible-report.js';
 import { checksNothing } from '../../../harness/check/checks-nothing.js';
-import { untestedAim } from '../../../harness/check/untested-aim.js';
-import { hasExtraViolation } from '../../search/invariants/doubted-invariant.js';
+import { paintedSign } from './painted-sign.js';
 
 type Summary = Omit<FuzzReport, 'campaign'> & Partial<Pick<MergeReport, 'missing'>>;
 
@@ -81,14 +80,9 @@ export function fuzzScreen(campaign: Summary, terminal: Terminal, shown = 0, isF
   if (isFull || !hasFailed) lines.push(...faultLines(report, terminal));
   lines.push(...codeCoverageLines(report.coverage, runs, terminal));
   const isRandomSample = !isSweep && report.setAside === undefined;
-  if (!hasFailed && isRandomSample && !isUnchecked(report) && !isIdle(report))
+  if (!hasFailed && isRandomSample && report.lacksRequiredCheck !== true && !isIdle(report))
     lines.push(...failureBoundLines(report, terminal));
   return lines.join('\n');
-}
-
-/** True if the campaign is undecided although each of its runs was decided, and no shard is missing. */
-function isUnchecked({ verdict, undecided, missing = [] }: Summary): boolean {
-  return verdict === 'undecided' && undecided === 0 && missing.length === 0;
 }
 
 function isIdle({ checked }: Summary): boolean {
@@ -106,44 +100,21 @@ function headline(report: Summary, terminal: Terminal, shown: number): string {
   // The scenario's own network may have lost a message, although the repro has no fault.
   const shrunk =
     small === undefined || small.faults + small.operations === 0 ? '' : paint('dim', `, ${shrunkText(small)}`);
-  return `${verdictMark(report, terminal)} ${paint('bold', scenario)}   ${effort}   ${outcomes(report).join(', ')}${shrunk}`;
-}
-
-function verdictMark(report: Summary, { paint }: Terminal): string {
-  const { stalled = [] } = report;
-  if (report.failures.length > 0) return paint('red', '✗');
-  if (report.verdict === 'undecided' || report.interrupted) return paint('magenta', '?');
-  const hasSkipped = report.setAside !== undefined || report.rarelyChecked !== undefined;
-  const isIncomplete = isIdle(report) || hasSkipped || untestedAimOf(report) !== undefined;
-  const needsAttention = stalled.length + warningCount(report) > 0 || isIncomplete || hasExtraViolation(report);
-  return needsAttention ? paint('yellow', '!') : paint('green', '✓');
-}
-
-function untestedAimOf({ verdict, notChecked }: Summary): string | undefined {
-  return verdict === 'ok' ? untestedAim(notChecked, 'campaign') : undefined;
-}
-
-/** In a campaign that has failed, state outside the nodes is the cause, and not a further warning. */
-function warningCount({ warnings = [], outsideState, failed }: Summary): number {
-  return warnings.length + (outsideState !== undefined && failed === 0 ? 1 : 0);
+  return `${paintedSign(report.verdict, terminal)} ${paint('bold', scenario)}   ${effort}   ${outcomes(report).join(', ')}${shrunk}`;
 }
 
 function outcomes(report: Summary): string[] {
-  const { runs, failed, undecided, setAside, stalled = [], missing = [] } = report;
-  const warnings = warningCount(report);
-  const untested = untestedAimOf(report);
+  const { failed, undecided, setAside, stalled = [], missing = [], whyUndecided } = report;
+  const warnings = (report.warnings ?? []).filter(({ isQuestion }) => !isQuestion).length;
   const parts = [many(failed, 'failure')];
   if (setAside !== undefined) parts.push(`${setAside} set aside`);
   if (undecided > 0) parts.push(`${undecided} undecided`);
   if (stalled.length > 0) parts.push(`${stalled.reduce((sum, some) => sum + some.runs, 0)} ${stallText(report)}`);
   if (warnings > 0) parts.push(many(warnings, 'warning'));
-  if (isUnchecked(report)) parts.push(`undecided: ${runs === 0 ? 'no run finished' : 'a check could not have failed'}`);
-  if (hasExtraViolation(report)) parts.push('a violation in an extra run');
-  else if (isIdle(report) && report.verdict === 'ok') parts.push('nothing was checked');
-  else if (report.rarelyChecked !== undefined) parts.push('most runs skipped a final check');
-  else if (untested !== undefined) parts.push(untested);
   if (missing.length > 0) parts.push(`${many(missing.length, 'shard')} missing`);
   if (report.interrupted) parts.push('interrupted');
+  const isExplained = undecided > 0 || missing.length > 0 || report.interrupted;
+  if (whyUndecided !== undefined && !isExplained) parts.push(`undecided: ${whyUndecided}`);
   return parts;
 }
 
@@ -171,19 +142,28 @@ function problemLines(report: Summary, terminal: Terminal): string[] {
   for (const { check, reason } of report.rarelyChecked ?? [])
     lines.push(...prose('skipped', `${check}: ${reason}`, terminal));
   if (report.outsideState !== undefined) lines.push(...prose('modules', report.outsideState.message, terminal));
-  for (const { kind, message, runs: some, first, file } of campaignWarnings(report).slice(0, CAUSES_SHOWN_MAX)) {
-    lines.push(...prose(kind, `${many(some, 'run')} (first seed: ${first}): ${message}`, terminal));
+  for (const { kind, isQuestion, message, runs: some, first, file } of campaignWarnings(report).slice(
+    0,
+    CAUSES_SHOWN_MAX,
+  )) {
+    lines.push(
+      ...prose(isQuestion ? 'question' : kind, `${many(some, 'run')} (first seed: ${first}): ${message}`, terminal),
+    );
     if (file !== undefined) lines.push(label('', `${terminal.paint('dim', 'repro:')} ${file}`, terminal));
   }
   return lines;
 }
 
-/** Returns the warnings of a campaign. One that was saved by an earlier release has only its stalls. */
+/** Returns the warnings of a campaign, with its questions first. One that was saved by an earlier release has only its stalls. */
 export function campaignWarnings({
   warnings,
   stalled = [],
 }: Pick<FuzzReport, 'warnings' | 'stalled'>): readonly Omit<CampaignWarning, 'cause' | 'repro'>[] {
-  return warnings ?? stalled.map(({ reason, ...runs }) => ({ kind: 'stall', message: reason, ...runs }));
+  const rankOf = ({ isQuestion }: CampaignWarning): number => (isQuestion ? 0 : 1);
+  return (
+    warnings?.toSorted((a, b) => rankOf(a) - rankOf(b)) ??
+    stalled.map(({ reason, ...runs }) => ({ kind: 'stall', message: reason, ...runs }))
+  );
 }
 
 function markLines(report: Summary, terminal: Terminal): string[] {
@@ -223,7 +203,7 @@ function checkLines(report: Summary, terminal: Terminal, isFull: boolean): strin
   const namesWithRunsBelow = (limit: number): string[] =>
     checked.map(({ check, runs: own }) => (own < limit ? `${check} (${many(own, 'run')})` : check));
   // An undecided campaign must show the check that had no input.
-  if (isFull || isUnchecked(report)) {
+  if (isFull || (report.lacksRequiredCheck === true && report.undecided === 0)) {
     const gaps = isFull ? notChecked : withUntriedCounted(notChecked);
     return [...checkedLines(namesWithRunsBelow(runs), terminal), ...assumes, ...uncheckedLines(gaps, terminal)];
   }

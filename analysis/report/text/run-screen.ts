@@ -30,8 +30,6 @@ import { serviceLines, uptimeLines } from './service-lines.js';
 import { briefTimelineLines, captionLines, storyLines } from './story-lines.js';
 import { originText } from '../../diagnosis/repro/origin.js';
 import { checksNothing } from '../../../harness/check/checks-nothing.js';
-import { untestedAim } from '../../../harness/check/untested-aim.js';
-import { hasExtraViolation } from '../../search/invariants/doubted-invariant.js';
 
 const PHASES_MAX = 12;
 /** The width of a row of the availability table without its faults, and their indent if they need their own line. */
@@ -93,7 +91,7 @@ export function briefRunScreen(report: RunReport, terminal: Terminal): string {
 
 /** An introduction is one example, and was never meant to test its protocol, so its gaps say nothing. */
 function briefGapLines(report: RunReport, terminal: Terminal): string[] {
-  const isExample = report.captions !== undefined && reservationOf(report) === undefined;
+  const isExample = report.captions !== undefined && noteOf(report) === undefined;
   if (!isExample) return mainUncheckedLines(report, 'run', terminal);
   const bug = report.bug === undefined ? '' : ` --bug ${report.bug}`;
   return prose(
@@ -120,13 +118,15 @@ function verdictText(report: RunReport, { paint }: Terminal): string {
     return `${paint('magenta', '?')} ${about}   ${paint('magenta', `undecided: ${report.undecided}`)}`;
   if (!report.expected)
     return `${paint('red', '✗')} ${about}   ${paint('red', `expected ${report.expects}, but it did not occur`)}`;
-  const reservation = reservationOf(report);
-  if (reservation === undefined) return `${paint('green', '✓')} ${about}   ${paint('green', 'ok')}`;
-  return `${paint('yellow', '!')} ${about}   ${paint('yellow', `no violation, but ${reservation}`)}`;
+  // A ✓ would claim more than that nothing has thrown.
+  if (checksNothing(report.checked))
+    return `${about}   ${paint('yellow', ['nothing was checked', noteOf(report) ?? []].flat().join(', '))}`;
+  const note = noteOf(report);
+  return `${paint('green', '✓')} ${about}   ${paint('green', 'ok')}${note === undefined ? '' : paint('yellow', `, but ${note}`)}`;
 }
 
-/** Returns the reason why a run without a violation gets no ✓, if there is one. */
-function reservationOf(report: RunReport): string | undefined {
+/** Returns the suspicion that the headline of a passing run mentions, if there is one. */
+function noteOf(report: RunReport): string | undefined {
   const [stall] = report.stalls ?? [];
   const { length } = report.warnings ?? [];
   const trouble =
@@ -136,9 +136,7 @@ function reservationOf(report: RunReport): string | undefined {
   if (length > 0) return trouble;
   const stopped = report.service?.stopped;
   if (stopped && stopped.cause !== 'no-quorum') return `service stopped at ${formatLongDuration(stopped.time)}`;
-  if (hasExtraViolation(report)) return 'a repetition had one';
-  if (checksNothing(report.checked)) return 'nothing was checked';
-  return untestedAim(report.notChecked, 'run');
+  return undefined;
 }
 
 /** Formats the headline of a failed run, its violations and their evidence. */
@@ -228,7 +226,7 @@ function failureFigures(report: RunReport, terminal: Terminal): string {
 export function warningLines({ warnings = [], violations }: RunReport, terminal: Terminal, isFull = true): string[] {
   const texts = warnings
     .filter(({ message }) => violations[0]?.diagnosis?.endsWith(message) !== true)
-    .map(({ kind, message }) => `${kind}: ${message}`);
+    .map(({ kind, isQuestion, message }) => `${isQuestion ? 'question' : kind}: ${message}`);
   const max = isFull ? WARNINGS_MAX.full : WARNINGS_MAX.brief;
   const flag = texts.length > WARNINGS_MAX.full ? '--json' : '--full';
   if (texts.length > max) texts.splice(max, Infinity, `and ${texts.length - max} more; ${flag} lists them`);

@@ -8,6 +8,7 @@ import { withPlan } from '../../../harness/run/plan.js';
 import { needsMajority } from '../../../harness/swarm/allowed-faults.js';
 import type { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
 import { startOf, timesIn } from './plan-times.js';
+import { addsFaults } from '../../../harness/swarm/adds-faults.js';
 
 /** The faults that a variation may add, by their names. Each hits one node. */
 export const ADDED_ACTIONS = {
@@ -39,12 +40,12 @@ const JITTERS: readonly Micros[] = [ms(0.2), ms(5), ms(50)];
  */
 export function allowsAdded(scenario: Scenario, plan: RunPlan, kind: AddedKind, count = 1): boolean {
   const { swarm } = scenario;
-  if (swarm === undefined || (plan.faults?.length ?? 0) + count > (swarm.faultsMax ?? Infinity)) return false;
+  if (!addsFaults(scenario) || (plan.faults?.length ?? 0) + count > (swarm?.faultsMax ?? Infinity)) return false;
   const { faults: allowed, stances } = descriptionOf(scenario);
   if (kind === 'hold-syncs') return stances.slowSyncs !== 'none' && plan.disk !== undefined;
   // A model that limits the number of failed nodes may have had its share.
   if (kind === 'crash' && needsMajority(scenario, [ADDED_ACTIONS.crash('all')])) return false;
-  return allowed.families.includes(kind) && (kind !== 'link' || swarm.late !== false);
+  return allowed.families.includes(kind) && (kind !== 'link' || swarm?.late !== false);
 }
 
 /** Returns the kinds of fault that fuzzing could add to a scenario, and that a plan lacks. */

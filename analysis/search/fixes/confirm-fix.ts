@@ -6,7 +6,7 @@ import { UsageError, type NotChecked } from '../../../engine/index.js';
 import { notCheckedIn } from '../../../harness/check/coverage.js';
 import { isAboutService } from '../../../harness/check/liveness.js';
 import { isRequestCoverage } from '../../../harness/check/request-coverage.js';
-import { isUntestedAim } from '../../../harness/check/untested-aim.js';
+import { isUntestedAim } from '../../../harness/verdict/untested-aim.js';
 import { untriedAssumptions, type UntriedAssumption } from '../../../harness/reach/assumptions-reach.js';
 import { addedReach, type Reach } from '../../../harness/reach/reach.js';
 import { addedTotals, areFewUndecided, concludedTotals, type CheckTotal } from '../fuzz/check-tally.js';

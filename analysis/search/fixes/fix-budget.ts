@@ -36,6 +36,9 @@ const EFFORT_NEEDED = 3;
 export const SEEDS_MIN = 20;
 /** For a rare failure, `EFFORT_AIMED` is the whole search, so the provisional answer cannot wait for it. */
 const PROVISIONAL_SEEDS_MAX = 200;
+const TEST_RUNS = { handlers: 200, programs: 50 };
+/** A few seeds may be undecided, and those do not count as passed. */
+const SPARE_SEEDS_FACTOR = 1.05;
 /** A larger seed is probably a date or the number of a build, and not a position in a campaign. */
 const COUNTED_SEED_MAX = 10_000;
 
@@ -52,6 +55,13 @@ function effortOf({ seed, runs }: ReproOrigin): number {
 export function laterSeedCount(kind: SystemKind, origin: ReproOrigin): number {
   const effort = effortOf(origin);
   return kind === 'handlers' && effort > SEEDS_MIN ? Math.min(EFFORT_AIMED * effort, FUZZ_RUNS) : 0;
+}
+
+/** Returns the default number of runs of a test: a few hundred, or as many as it takes to confirm the fix of a rare failure. */
+export function runsOfTest(hasPrograms: boolean, origin: ReproOrigin): number {
+  const seeds = Math.ceil(SPARE_SEEDS_FACTOR * EFFORT_NEEDED * effortOf(origin));
+  const variations = Math.min(seeds, COSTS[hasPrograms ? 'programs' : 'handlers'].variationsMax);
+  return Math.max(hasPrograms ? TEST_RUNS.programs : TEST_RUNS.handlers, 1 + variations + seeds);
 }
 
 /** Decides how long the search for a repro's failure continues. It counts work, so every machine stops at the same run. */

@@ -21,6 +21,7 @@ import { addableReads, withAddedReads, type AddableRead } from './added-reads.js
 import { restartAt, restartPoints, type RestartPoint } from './added-restart.js';
 import { addableWrites, earlierWrites } from './added-writes.js';
 import { startOf, timesIn, type Insertion } from './plan-times.js';
+import { addsFaults } from '../../../harness/swarm/adds-faults.js';
 
 /** The changes to a repro that stay within its scenario's fault model. Its random choices may always change. */
 export interface Freedom {
@@ -63,10 +64,10 @@ export function freedomOf(scenario: Scenario, repro: Repro, host: HostServices =
     times,
     ...(addable && { addable }),
     ...(times === 'moved' && extensionsOf(scenario, repro, host)),
-    mayLengthenFaults: scenario.swarm !== undefined,
+    mayLengthenFaults: addsFaults(scenario),
     isSurvivable: scenario.survivable === true || needsMajority(scenario, faults),
     mayEndEarly,
-    maySlowDown: mayEndEarly && scenario.swarm !== undefined && nodeKindOf(scenario.protocol).isCostly !== true,
+    maySlowDown: mayEndEarly && addsFaults(scenario) && nodeKindOf(scenario.protocol).isCostly !== true,
   };
 }
 
@@ -101,7 +102,7 @@ function freedomOfTimes(scenario: Scenario, repro: Repro): Freedom['times'] {
   const { families } = allowedEverywhere(scenario);
   if (plan.faults?.some((fault) => !families.includes(familyOf(fault)))) return 'fixed';
   // Without a swarm, a property such as "no election starts" may describe just the timing that was written.
-  if (scenario.swarm === undefined) return scenario.properties?.length ? 'fixed' : 'stretched';
+  if (!addsFaults(scenario)) return scenario.properties?.length ? 'fixed' : 'stretched';
   return scenario.script?.length ? 'stretched' : 'moved';
 }
 

@@ -1,6 +1,6 @@
 import type { CheckCoverage } from '../../../harness/check/coverage.js';
-import { isRequestCoverage } from '../../../harness/check/request-coverage.js';
 import { seedIndex } from './seed-index.js';
+import { isPrecondition } from '../../../harness/check/checks-nothing.js';
 
 /** The coverage of one check over many runs. */
 export interface CheckTotal {
@@ -91,7 +91,7 @@ export function concludedTotals(totals: readonly CheckTotal[]): CheckTotal[] {
  * nothing is required, and then the one with the most runs does.
  */
 export function checkedRunsOf(totals: readonly CheckTotal[]): number {
-  const checks = totals.filter((total) => !isRequestCoverage(total));
+  const checks = totals.filter((total) => !isPrecondition(total));
   const required = checks.filter(({ isRequired }) => isRequired);
   if (required.length > 0) return Math.min(...required.map(({ runs }) => runs));
   return Math.max(0, ...checks.map(({ runs }) => runs));

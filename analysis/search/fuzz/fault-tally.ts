@@ -2,8 +2,8 @@ import type { FaultFamily, RunResult } from '../../../engine/index.js';
 import { familyOf } from '../../../engine/faults/fault.js';
 import type { Scenario } from '../../../harness/index.js';
 import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
-import { whyNeverInjected } from '../../../harness/run/notes.js';
-import { whyNoPacketMatched } from '../../../harness/run/program-notes.js';
+import { whyNeverInjected } from '../../../harness/check/written-faults.js';
+import { whyNoPacketMatched } from '../../../harness/wording/program-notes.js';
 
 /** The number of faults that were injected for one seed. */
 export interface FaultOutcome {

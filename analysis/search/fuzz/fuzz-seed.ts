@@ -11,7 +11,7 @@ import { disabledBug } from '../../../harness/check/disabled-bug.js';
 import { PURPOSE } from '../../../harness/run/purpose.js';
 import { variedOptions } from '../../../harness/swarm/swarm-environment.js';
 import { planOf } from '../strategies/plan-of.js';
-import { FOLLOW_UPS, omitsTwins } from '../strategies/portfolio.js';
+import { FOLLOW_UPS, omitsTwins, strategyOf } from '../strategies/portfolio.js';
 import { STORED_PLAN, storedFailure } from '../strategies/stored-plan.js';
 import type { SeenViolation } from '../strategies/strategy.js';
 import { endingsCoverage } from '../strategies/walk/walk.js';
@@ -23,6 +23,10 @@ import { canCheckOnline, runPlan, type PlanOptions } from './run-plan.js';
 import { probesOf, runnerOf, searchSeed, type FuzzOptions } from './search-seed.js';
 import { outcomeOfAttempt, outcomeOfConclusion, withSeenWarning, type SeedOutcome } from './seed-outcome.js';
 import { withSkippedFinalChecks } from './skipped-final-checks.js';
+import { addsFaults } from '../../../harness/swarm/adds-faults.js';
+import { phases } from '../strategies/strategies.js';
+import { needsFullRuns } from '../../../harness/swarm/final-invariants.js';
+import { writtenStrategyCoverage } from '../../../harness/check/written-faults.js';
 
 export type { FuzzOptions, SeedOutcome };
 
@@ -53,8 +57,17 @@ export function fuzzSeed(scenario: Scenario, seed: string, options: FuzzOptions)
   const found = extended(own, { ...definedFields({ checks }), reach: reach.reach() });
   const omitted = getOrInsert(omissions, scenario, () => omittedChecks(scenario));
   const disabled = disabledInCampaign(scenario, bugOf(scenario, { ...options, seed }));
-  if (omitted.length === 0 && disabled.length === 0) return found;
-  return { ...found, checks: addedTotals([...disabled, ...(found.checks ?? [])], omitted) };
+  const added = [...omitted, ...namedStrategy(scenario, found)];
+  if (added.length === 0 && disabled.length === 0) return found;
+  return { ...found, checks: addedTotals([...disabled, ...(found.checks ?? [])], added) };
+}
+
+/** A strategy that has nothing to try leaves its seed to `dense`. So do phases that pass, if final checks need a full run. */
+function namedStrategy(scenario: Scenario, { seed, strategy, verdict }: SeedOutcome): CheckTotal[] {
+  if (scenario.swarm?.strategies === undefined || !addsFaults(scenario) || verdict !== 'ok') return [];
+  const { name } = strategyOf(scenario, seed).strategy;
+  const hasApplied = strategy === name || (name === phases.name && needsFullRuns(scenario));
+  return totalsOfRun([writtenStrategyCoverage(name, hasApplied)]);
 }
 
 /** Returns an entry if the scenario's options disable the planted bug, and the swarm tries no value that enables it. */

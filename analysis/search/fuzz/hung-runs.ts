@@ -1,6 +1,6 @@
 import { runScenario, type Added, type RunOptions, type Scenario, type ScenarioRun } from '../../../harness/index.js';
 import { PURPOSE } from '../../../harness/run/purpose.js';
-import { failedWith } from '../../../harness/run/unrepeated.js';
+import { decide } from '../../../harness/verdict/decide.js';
 import type { PlannedRun } from '../strategies/strategy.js';
 
 export const HANDLERS_RETURN = 'handlers-return';
@@ -23,5 +23,5 @@ export function isSameRun(a: PlannedRun, b: PlannedRun): boolean {
 /** Returns a run that has the hang as its violation. It stops before any handler has run. */
 export function runOfHang(scenario: Scenario, options: RunOptions & Added, { message }: HungRun): ScenarioRun {
   const stopped = runScenario({ ...scenario, budget: { events: 0 } }, { ...options, ...PURPOSE.safety });
-  return failedWith({ ...stopped, violations: [] }, { property: HANDLERS_RETURN, message });
+  return decide({ ...stopped, violations: [{ kind: 'safety', property: HANDLERS_RETURN, message }] });
 }

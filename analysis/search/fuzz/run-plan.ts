@@ -1,22 +1,21 @@
 import { definedFields } from '../../../base/maps.js';
 import type { ExecutionMode } from '../../../engine/config.js';
 import { historyCheckOf } from '../../../harness/history/history-checks.js';
-import { isAboutService } from '../../../harness/check/liveness.js';
+import { isSafety } from '../../../harness/check/liveness.js';
 import { areCheckedOnline } from '../../../harness/check/properties/online-properties.js';
 import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '../../../harness/index.js';
 import type { Attempt } from '../../../harness/judge/judge-plan.js';
 import { hasSafetyTrial } from '../../../harness/judge/storage-trials.js';
-import { withTrialClaim } from '../../../harness/judge/trial-warnings.js';
-import { safetyViolationOf } from '../../../harness/judge/safety-violation.js';
 import { hasEndedTooEarly } from '../../../harness/liveness/early-end.js';
-import { PURPOSE, stuckRuleOf } from '../../../harness/run/purpose.js';
-import { violates, type JudgedRun } from '../../../harness/check/scenario-run.js';
+import { PURPOSE } from '../../../harness/run/purpose.js';
+import { violates, hasPassedChecks, type JudgedRun } from '../../../harness/check/scenario-run.js';
 import { violationInStep } from '../../../harness/run/unrepeated.js';
 import { atFullLength, type SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
 import type { AttemptOptions, SeenViolation } from '../strategies/strategy.js';
 import { isSampledForCorruptions } from './check-tally.js';
 import { isSameRun, runOfHang, type HungRun } from './hung-runs.js';
 import type { LastingSymptoms } from './symptom-samples.js';
+import { stuckRuleOf } from '../../../harness/warnings/defects.js';
 
 export interface PlanOptions extends Pick<RunOptions, 'seed' | 'bug' | 'host'>, AttemptOptions {
   readonly executionMode: ExecutionMode;
@@ -32,13 +31,12 @@ export interface PlanOptions extends Pick<RunOptions, 'seed' | 'bug' | 'host'>, 
 export function runPlan(scenario: Scenario, plan: SwarmPlan, options: PlanOptions): ScenarioRun {
   // Only the failure of a plan with an early end is sure to be repeated, and then followed to the end.
   const continuesBriefly = options.continuesBriefly === true && plan.endOnRecoveryFrom !== undefined;
-  const claiming = withTrialClaim(scenario, plan.added);
   const runOptions = runOptionsOf(scenario, plan, options, continuesBriefly);
   const hang = options.hung?.find(({ run }) => isSameRun(run, { ...plan.added, seed: options.seed }));
-  const first = hang === undefined ? runScenario(claiming, runOptions) : runOfHang(claiming, runOptions, hang);
+  const first = hang === undefined ? runScenario(scenario, runOptions) : runOfHang(scenario, runOptions, hang);
   const isTooShort = isSuperseded(first, plan) || (hasEndedEarly(first, plan) && first.stalls.length > 0);
   const run = isTooShort
-    ? runScenario(claiming, runOptionsOf(scenario, atFullLength(plan), options, continuesBriefly))
+    ? runScenario(scenario, runOptionsOf(scenario, atFullLength(plan), options, continuesBriefly))
     : first;
   if (run.verdict === 'violation') noteViolation(scenario, { plan, run }, options);
   return run;
@@ -68,8 +66,8 @@ function runOptionsOf(
 function noteViolation(scenario: Scenario, { plan, run }: Attempt, { seen, ...options }: PlanOptions): void {
   // Without time to recover, correct systems often lack service, and a history may lack the reads that complete it.
   const isCutShort = options.liveness === false;
-  const unsafe = isCutShort ? violationInStep(run.result) : safetyViolationOf(run);
-  const violation = unsafe ?? run.violations.find(({ property }) => !isCutShort || !isAboutService(property));
+  const unsafe = isCutShort ? violationInStep(run.result) : run.violations.find(isSafety);
+  const violation = unsafe ?? run.violations.find(({ kind }) => !isCutShort || kind !== 'service');
   if (violation === undefined) return;
   const recursWith = (given: PlanOptions): boolean => violates(runPlan(scenario, plan, given), violation.property);
   // A continuation can take much longer than its run, and most violations need none.
@@ -83,8 +81,8 @@ function isSuperseded(run: JudgedRun, plan: SwarmPlan): boolean {
   return hasEndedEarly(run, plan) && hasEndedTooEarly(run.scenario, run.result, plan.endOnRecoveryFrom!);
 }
 
-function hasEndedEarly({ verdict, result }: JudgedRun, { endOnRecoveryFrom }: SwarmPlan): boolean {
-  return endOnRecoveryFrom !== undefined && verdict === 'ok' && result.ending !== 'finished';
+function hasEndedEarly(run: JudgedRun, { endOnRecoveryFrom }: SwarmPlan): boolean {
+  return endOnRecoveryFrom !== undefined && hasPassedChecks(run) && run.result.ending !== 'finished';
 }
 
 /**

@@ -2,7 +2,6 @@ import { isEndless } from '../../../engine/faults/fault.js';
 import type { Fault, HostServices, Violation } from '../../../engine/index.js';
 import { choosesFreely } from '../../../harness/description/outage-policy.js';
 import { runScenario, type Scenario, type ScenarioRun } from '../../../harness/index.js';
-import { safetyViolationOf } from '../../../harness/judge/safety-violation.js';
 import { PROBE_SEED } from '../../../harness/judge/sole-server.js';
 import { PURPOSE } from '../../../harness/run/purpose.js';
 import { violates } from '../../../harness/check/scenario-run.js';
@@ -13,6 +12,7 @@ import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
 import { allowsFamiliesOf } from '../strategies/plan-of.js';
 import type { SeenViolation } from '../strategies/strategy.js';
 import { runPlan, type PlanOptions } from './run-plan.js';
+import { isSafety } from '../../../harness/check/liveness.js';
 
 type ProbeOptions = Pick<PlanOptions, 'bug' | 'host'> & { readonly seen: SeenViolation[] };
 
@@ -25,15 +25,16 @@ export function runProbe(scenario: Scenario, plan: SwarmPlan, given: ProbeOption
   const run = runScenario(scenario, { ...options, host: { ...code.host, ...hooks }, trace: 'events' });
   // A smaller cluster is only being tested, and need not work.
   const mayFail = run.expected || plan.added.nodes !== undefined;
-  const unsafe = mayFail ? undefined : safetyViolationOf(run);
+  const unsafe = mayFail ? undefined : run.violations.find(isSafety);
   const failure = unsafe && asFailure(scenario, plan, unsafe, code);
   const violation = unsafe ?? run.result.violations[0];
   if (failure !== undefined) seen.push(failure);
   else if (violation !== undefined) {
     // A probe ends without time to recover, so its final checks mean nothing.
     const isNotable = violationInStep(run.result) !== undefined && !mayFail;
+    const notable = isAllowed(scenario, plan) ? 'question' : 'warning';
     const recurs = recurrenceOf(violation, () => runScenario(scenario, options));
-    seen.push({ plan, run, violation, recurs, ifRecurring: isNotable ? 'warning' : 'cleared' });
+    seen.push({ plan, run, violation, recurs, ifRecurring: isNotable ? notable : 'cleared' });
   }
   return run;
 }

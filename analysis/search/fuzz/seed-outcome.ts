@@ -130,13 +130,15 @@ function undecidedGaps({ scenario, result, undecided: reason }: Attempt['run']):
 
 /** Adds the first violation that counts as a warning to the outcome of a seed that has passed. */
 export function withSeenWarning(outcome: SeedOutcome, seen: readonly SeenViolation[], settings: Settings): SeedOutcome {
-  const notable = seen.find(({ ifRecurring }) => ifRecurring === 'warning');
+  const question = seen.find(({ ifRecurring }) => ifRecurring === 'question');
+  const notable = question ?? seen.find(({ ifRecurring }) => ifRecurring === 'warning');
   if (notable === undefined || outcome.verdict !== 'ok') return outcome;
   const { property, message } = notable.violation;
   const warning: WarnedRuns = {
     kind: 'error',
     message: `${property} is violated in a run that the fuzzer made to plan its faults: ${message}`,
     cause: property,
+    ...(question && { isQuestion: true }),
     runs: 1,
     first: outcome.seed,
     repro: makeRepro(notable.run, settings),

@@ -4,9 +4,10 @@ import type { ScenarioRun, Settings, Warning } from '../../../harness/index.js';
 import { strictProperty } from '../../../harness/wording/warning.js';
 import { makeRepro, reproOf, type Repro } from '../../diagnosis/repro/repro.js';
 import { HANDLERS_RETURN } from './hung-runs.js';
+import { definedFields } from '../../../base/maps.js';
 
 /** The runs of a campaign that had a warning with one cause. The message and the repro are those of the first. */
-export interface WarnedRuns extends Pick<Warning, 'kind' | 'message' | 'cause'> {
+export interface WarnedRuns extends Pick<Warning, 'kind' | 'message' | 'cause' | 'isQuestion'> {
   readonly runs: number;
   /** The seed of the first of these runs. */
   readonly first: string;
@@ -48,7 +49,8 @@ export function warningsOfSeed(run: ScenarioRun, settings: Settings): { stall?: 
   const warnings = distinct.map((warning) => {
     const { kind, cause } = warning;
     const message = warning.message + (OF_LOAD.includes(kind) ? addedClientsText(run) : '');
-    return { kind, message, cause, runs: 1, first: run.seed, repro: reproOfWarning(run, warning, settings) };
+    const repro = reproOfWarning(run, warning, settings);
+    return { kind, message, cause, ...definedFields(warning, ['isQuestion']), runs: 1, first: run.seed, repro };
   });
   return { ...(run.stalls[0] !== undefined && { stall: run.stalls[0].message }), warnings };
 }
@@ -60,10 +62,11 @@ export function addWarnedRuns(groups: Map<string, WarnedRuns>, added: readonly W
   for (const some of added) {
     const known = groups.get(keyOf(some));
     if (known !== undefined) groups.set(keyOf(some), { ...known, runs: known.runs + some.runs });
-    else if (groups.size < CAUSES_KEPT) groups.set(keyOf(some), some);
+    else if (groups.size < CAUSES_KEPT || some.isQuestion) groups.set(keyOf(some), some);
   }
 }
 
-function keyOf({ kind, cause }: Pick<Warning, 'kind' | 'cause'>): string {
-  return `${kind} ${cause}`;
+/** A question is asked once, whatever its symptoms. */
+function keyOf({ kind, cause, isQuestion }: Pick<Warning, 'kind' | 'cause' | 'isQuestion'>): string {
+  return `${isQuestion ? 'question' : kind} ${cause}`;
 }

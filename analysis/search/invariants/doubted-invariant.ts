@@ -1,6 +1,6 @@
 import type { NotChecked } from '../../../engine/index.js';
 
-/** An invariant that has passed, but may be unable to fail. This is evidence and not proof, so it changes no verdict. */
+/** An invariant that has passed, but may be unable to fail. This is evidence and not proof, so it fails no result. */
 export interface DoubtedInvariant {
   readonly invariant: string;
   /** False if it objected to none of the altered states. */
@@ -34,7 +34,10 @@ interface ListedChecks {
 const FIELDS_SHOWN_MAX = 4;
 
 /** Adds doubts to a report. An invariant that was never seen to fail moves from `checked` to `notChecked`. */
-export function withDoubts<Report extends ListedChecks>(report: Report, doubts: readonly DoubtedInvariant[]): Report {
+export function withDoubts<Report extends ListedChecks>(
+  report: Report,
+  doubts: readonly DoubtedInvariant[],
+): Report & { readonly doubtedInvariants?: readonly DoubtedInvariant[] } {
   const names = report.checked.map((entry) => (typeof entry === 'string' ? entry : entry.check));
   // An invariant that had no input is already listed, but a mismatch may be the cause.
   const doubted = doubts.filter(
@@ -49,13 +52,6 @@ export function withDoubts<Report extends ListedChecks>(report: Report, doubts: 
     notChecked: [...entries, ...report.notChecked.filter(({ check }) => !isDoubted(check))],
     doubtedInvariants: doubted,
   };
-}
-
-/** True if an invariant objected to a real state, so that the report must not have a ✓. */
-export function hasExtraViolation(report: {
-  readonly doubtedInvariants?: readonly DoubtedInvariant[] | undefined;
-}): boolean {
-  return report.doubtedInvariants?.some(({ violation }) => violation !== undefined) === true;
 }
 
 /** Describes where an invariant and the nodes' state do not fit together. */

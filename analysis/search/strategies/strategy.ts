@@ -1,4 +1,4 @@
-import type { HostServices, RunResult, Violation } from '../../../engine/index.js';
+import type { HostServices, RecordedViolation, RunResult } from '../../../engine/index.js';
 import type { CheckCoverage } from '../../../harness/check/coverage.js';
 import type { Added, RunOptions, RunPlan, Scenario, ScenarioRun, Settings } from '../../../harness/index.js';
 import type { Attempt } from '../../../harness/judge/judge-plan.js';
@@ -75,11 +75,11 @@ export interface AttemptOptions extends Pick<
 
 /** A violation in any run of a seed. `judgeSeed` accounts for it, whichever run the strategy returns. */
 export interface SeenViolation extends Attempt {
-  readonly violation: Violation;
+  readonly violation: RecordedViolation;
   /** Makes the same run again. */
   readonly recurs: () => boolean;
-  /** The meaning of a violation that recurs, in a seed that otherwise passes. */
-  readonly ifRecurring: 'failure' | 'warning' | 'cleared';
+  /** The meaning of a violation that recurs, in a seed that otherwise passes. It is a mere warning only if the run had a fault that the scenario excludes. */
+  readonly ifRecurring: 'failure' | 'question' | 'warning' | 'cleared';
 }
 
 /** The result of a strategy that confirms its own failures. No follow-up comes after it. */

@@ -1,7 +1,7 @@
 import type { Breach, Judgement } from '../../../checkers/index.js';
 import { extended } from '../../../base/objects.js';
 import { isHistoryKept } from '../../../engine/config.js';
-import type { History, Violation } from '../../../engine/index.js';
+import type { History, Violation, ViolationKind } from '../../../engine/index.js';
 import type { Scenario } from '../../schema/scenario.js';
 import type { Check, CheckResult, Corruptions, FinishedRun } from '../check.js';
 import { historyCorruptions, withHistory } from '../corruptions.js';
@@ -11,6 +11,7 @@ import { judgeWithResends, withRetryEvidence } from '../../history/retry-evidenc
 import { withOrigin } from '../origin.js';
 import { checkRunHistory, timeOfViolation } from '../../history/run-history.js';
 import { whyGivenUp, whyHistoryUnchecked } from '../undecided.js';
+import { breachKind } from '../../history/breach-kind.js';
 
 /** The scenario's `check`, applied to the history of the clients. */
 export function clientHistoryChecks(scenario: Scenario): Check[] {
@@ -36,7 +37,9 @@ function judge(check: HistoryCheck, { scenario, result, evidence, needsQuietPeri
   const needsResends = !check.hasSessions && asRecorded?.verdict === 'violation';
   const checked = needsResends ? judgeWithResends(check, result, judged) : asRecorded;
   const judgement = evidence && checked !== null ? withRetryEvidence(checked, check, result) : checked;
-  const violations = (judgement?.breaches ?? []).map((breach) => asViolation(breach, result.history));
+  const violations = (judgement?.breaches ?? []).map((breach) =>
+    asViolation(breach, breachKind(check, judgement!, breach.property, result), result.history),
+  );
   const reason = whyHistoryUnchecked(judgement, result.history);
   return {
     // Finding the origin checks every boundary, so it is skipped along with the evidence, as when shrinking.
@@ -60,8 +63,8 @@ function corruptions(check: HistoryCheck, run: FinishedRun): Corruptions {
   };
 }
 
-function asViolation(breach: Breach, history: History): Violation {
+function asViolation(breach: Breach, kind: ViolationKind, history: History): Violation {
   const { property, message, evidence } = breach;
   const time = timeOfViolation(breach, history);
-  return { property, message, ...(time !== undefined && { time }), evidence };
+  return { kind, property, message, ...(time !== undefined && { time }), evidence };
 }

@@ -37,7 +37,7 @@ function judge(
   const reason = reasons.includes(null) ? null : reasons[0]!;
   const stopped = check && copies.find(({ judgement }) => whyGivenUp(judgement) !== undefined);
   return {
-    violations: boundaryViolations(copies),
+    violations: boundaryViolations(copies, check, result),
     coverage: [{ check: qualified(part, copies[0]!.level), reason, isRequired: check?.isRequired === true }],
     unfinished: stopped && `at the boundary of ${stopped.copy}: ${whyGivenUp(stopped.judgement)}`,
     hasDoubt: copies.some(({ judgement }) => judgement?.open === INCOMPLETE),

@@ -8,6 +8,7 @@ import { whyNotApplicable } from '../properties/precondition.js';
 import { isSatisfied, judgeProperty, type JudgedProperty, type PropertyFacts } from '../properties/properties.js';
 import { corruptionsOf } from '../properties/property-corruptions.js';
 import { groupsFor, receiversFor } from '../properties/property-signature.js';
+import { areCheckedOnline } from '../properties/online-properties.js';
 
 /** The scenario's `properties`. */
 export function propertyChecks({ properties = [] }: Scenario): Check[] {
@@ -34,7 +35,7 @@ function judge(name: string, property: Property, run: FinishedRun): CheckResult 
     return { violations: [], coverage: [optional(name, unmet)], details: { properties } };
   }
   return {
-    violations: verdict === 'violation' ? [asViolation(judged)] : [],
+    violations: verdict === 'violation' ? [asViolation(judged, property)] : [],
     coverage: [required(name, verdict === 'undecided' ? (says ?? 'undecided') : null)],
     unfinished: exhausted && `${name} could not be checked: ${says ?? ''}`,
     hasDoubt: verdict === 'undecided' && !isSatisfied(property, observation),
@@ -75,6 +76,13 @@ function declaredMarks({ protocol, versions }: Scenario): readonly string[] | un
   return lists.every((marks) => marks !== undefined) ? lists.flat() : undefined;
 }
 
-function asViolation({ property, says, time, cause, witnesses }: JudgedProperty): Violation {
-  return { property, message: `${property}: ${says ?? 'violated'}`, ...definedFields({ time, cause, witnesses }) };
+/** Only a property that a single event can violate is about safety. Any other might still hold in a longer run. */
+function asViolation({ property, says, time, cause, witnesses }: JudgedProperty, declared: Property): Violation {
+  const kind = areCheckedOnline([declared]) ? 'safety' : 'final-state';
+  return {
+    kind,
+    property,
+    message: `${property}: ${says ?? 'violated'}`,
+    ...definedFields({ time, cause, witnesses }),
+  };
 }

@@ -3,7 +3,7 @@ import { originOf } from '../../../analysis/diagnosis/repro/origin.js';
 import type { Repro } from '../../../analysis/diagnosis/repro/repro.js';
 import type { NotChecked } from '../../../engine/index.js';
 import type { Scenario, ScenarioRun } from '../../../harness/index.js';
-import { searchVerdict, undecidedText } from '../../../analysis/report/text/fix-search-lines.js';
+import { searchSentence, undecidedText } from '../../../analysis/report/text/fix-search-lines.js';
 import { testConsole } from '../../../base/node/realm-bridge.js';
 import type { FixHost } from '../../../analysis/search/fixes/confirm-fix.js';
 import { NO_EVIDENCE_OF_FIX } from '../../../analysis/report/text/earlier-rules-text.js';
@@ -24,6 +24,8 @@ import { applySettings } from '../../input/loading/apply-settings.js';
 import { appliesToOwnModules, compareModules, CONFIGURED_MODULES } from '../../workers/jobs/compare-modules.js';
 import { confirmFixPerNode } from '../../../analysis/search/fixes/confirm-fix-per-node.js';
 import { warnOfSharedModules } from './modules-test.js';
+import { fixVerdict } from '../../../analysis/search/fixes/fix-verdict.js';
+import { MARKS } from '../../../analysis/report/html/verdict-marks.js';
 
 /** Options for `expectFixed`. */
 export interface FixOptions {
@@ -50,8 +52,9 @@ export async function testFix(written: Scenario, repro: Repro, runs: number, adv
     : search.failures.find((failure) => hasModulesPerNode(failure.repro.settings));
   if (perNode !== undefined && !(await appliesToOwnModules(shared, perNode.repro)))
     search = await confirmFixPerNode(repro, CONFIGURED_MODULES, hostFor, runs);
-  const [sign, sentence] = searchVerdict({ ...search, origin: originOf(repro) }, repro.property ?? '');
-  const verdict = `${sign} ${shared.name}: ${sentence}`;
+  const sentence = searchSentence({ ...search, origin: originOf(repro) }, repro.property ?? '');
+  const outcome = fixVerdict(search);
+  const verdict = `${MARKS[outcome]} ${shared.name}: ${sentence}`;
   const outside = search.outsideState ? [search.outsideState.message] : [];
   const [first] = search.failures;
   if (first !== undefined) {
@@ -69,8 +72,8 @@ export async function testFix(written: Scenario, repro: Repro, runs: number, adv
     ...(search.undecided ? [`undecided: ${undecidedText(search.undecided)}`] : []),
     ...(search.result === 'too-short' ? [`to search longer, pass { runs: ${search.longerRuns} }`] : []),
   ].join('\n  ');
-  if (search.result === 'unchecked') throw new ScenarioFailure(text);
   if (search.result === 'earlier-rules') reportUnconfirmed(shared, text);
+  else if (outcome === 'undecided') throw new ScenarioFailure(text);
   else if (text !== verdict) testConsole().warn(text);
 }
 
@@ -88,8 +91,9 @@ export function testOneRun(scenario: Scenario, repro: Repro, run: ScenarioRun): 
     );
   if (isEarlier(repro))
     reportUnconfirmed(scenario, `? ${scenario.name}: the saved run passes, but ${NO_EVIDENCE_OF_FIX}`);
+  else if (notChecked.length > 0)
+    throw new ScenarioFailure(`? ${scenario.name}: undecided: a gap could hide the failure\n  ${gaps}`);
   warnOfSharedModules(scenario);
-  if (notChecked.length > 0) testConsole().warn(`! ${scenario.name}: a gap could hide the failure\n  ${gaps}`);
 }
 
 /**

@@ -6,6 +6,7 @@ import {
   OUTSIDE_STATE,
   SEEDS_PER_NODE,
   withSuspicion,
+  type OutsideState,
 } from '../../../harness/instances/outside-state.js';
 import { applySettings } from '../../input/loading/apply-settings.js';
 import { userProtocolsOf } from '../../input/loading/reload-modules.js';
@@ -18,15 +19,15 @@ import { warnOfLimits } from './warn-of-limits.js';
 const reported = new WeakSet<AnyProtocol>();
 
 /**
- * Looks for state outside the nodes after a test's runs have passed, and prints any warning.
+ * Looks for state outside the nodes after a test's runs have passed.
  *
- * @returns the first run that fails if each node and restart has its own modules
+ * @returns the first run that fails if each node and restart has its own modules, or else the state that was found
  */
 export async function findFailurePerNode(
   scenario: Scenario,
   runs: readonly SeedRun[],
   bug: string | undefined,
-): Promise<FoundFailure | undefined> {
+): Promise<{ readonly failure?: FoundFailure; readonly outsideState?: OutsideState | undefined }> {
   let comparison = await compareModules(scenario, { bug, mayBeConfigured: true });
   reported.add(scenario.protocol);
   if (comparison.needsSearch === true) {
@@ -34,14 +35,12 @@ export async function findFailurePerNode(
     if ('outcome' in found && found.outcome.verdict === 'violation') {
       const shared = withSettings(scenario, fieldSettings(found.run.settings));
       if (await appliesToOwnModules(shared, found.outcome.repro!))
-        return { ...found, outsideState: comparison.suspected };
+        return { failure: { ...found, outsideState: comparison.suspected } };
       comparison = CONFIGURED_MODULES;
     }
   }
-  const { outsideState } = comparison;
-  if (outsideState !== undefined) testConsole().warn(`! ${scenario.name}: ${outsideState.message}`);
   warnOfLimits(scenario, gapsOfComparison(withSuspicion(comparison)));
-  return undefined;
+  return { outsideState: comparison.outsideState };
 }
 
 async function withModulesPerNode(runs: readonly SeedRun[]): Promise<SeedRun[]> {

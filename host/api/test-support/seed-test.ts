@@ -9,21 +9,17 @@ import { UsageError } from '../../../engine/index.js';
 import { reproOf, type Repro } from '../../../analysis/diagnosis/repro/repro.js';
 import type { Scenario } from '../../../harness/index.js';
 import type { Added } from '../../../harness/check/added.js';
-import { expectChecked } from './expect-coverage.js';
 import { failureText } from './failure-text.js';
 import { findFailure, type FoundFailure, type SeedRun } from './find-failure.js';
 import { ScenarioFailure } from './scenario-failure.js';
 import { SeedsFile } from './seeds-file.js';
 import { simulateFailure } from './simulate.js';
 import { testConsole } from '../../../base/node/realm-bridge.js';
-import { warnOfDoubts, warnOfLimits } from './warn-of-limits.js';
-import { rareFinalChecks } from '../../../analysis/search/fuzz/skipped-final-checks.js';
-import { checksNothing } from '../../../harness/check/checks-nothing.js';
-import { notCheckedIn } from '../../../harness/check/coverage.js';
 import type { SeedOutcome } from '../../../analysis/search/index.js';
 import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
-import { concludedTotals } from '../../../analysis/search/fuzz/check-tally.js';
 import { findFailurePerNode } from './modules-test.js';
+import { refuseIdleSettings } from '../../../harness/check/refuse-idle-settings.js';
+import { expectPassed } from './expect-passed.js';
 
 /** Options for running a scenario with many seeds in a test. */
 export interface SeedOptions {
@@ -56,27 +52,16 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
   const { bug, seedsFile, keepSeeds = !isCi(), page } = options;
   const file = seedsFile === undefined ? null : new SeedsFile(seedsFile);
   const runs = runsOf(scenario, options, file);
+  refuseIdleSettings(scenario);
   const shared = await findFailure(runs, bug);
-  const perNode = 'checks' in shared ? await findFailurePerNode(scenario, runs, bug) : undefined;
-  const found = perNode ?? shared;
+  const perNode = 'checks' in shared ? await findFailurePerNode(scenario, runs, bug) : {};
+  const found = perNode.failure ?? shared;
   if ('checks' in found) {
     warnOfUnreliableSeeds(options);
-    const [first] = found.warned;
-    if (first !== undefined)
-      testConsole().warn(
-        `! ${scenario.name}: ${found.warned.length} of ${runs.length} runs had warnings; seed ${first.seed}: ${first.warnings![0]!.message}`,
-      );
     // An explicit list of seeds is used to reproduce earlier failures, so it need not exercise every check.
-    if (typeof options.seeds !== 'object')
-      expectChecked(scenario, new Set(runs.map(({ seed }) => seed)).size, found.checks);
-    const totals = concludedTotals(found.checks);
-    const checked = totals.flatMap((total) => (total.runs > 0 ? total.check : []));
-    if (first === undefined && scenario.expects === undefined && checksNothing(checked))
-      testConsole().warn(`! ${scenario.name}: no run failed, but nothing was checked`);
-    for (const { check, reason } of typeof options.seeds === 'object' ? [] : rareFinalChecks(totals, runs.length))
-      testConsole().warn(`! ${scenario.name}: ${check}: ${reason}`);
-    if (typeof options.seeds !== 'object') await warnOfDoubts(scenario, { bug, runs: runs.length }, checked);
-    warnOfLimits(scenario, notCheckedIn(totals.filter((total) => total.runs === 0)));
+    const isCampaign = typeof options.seeds !== 'object';
+    const seeds = new Set(runs.map(({ seed }) => seed)).size;
+    await expectPassed(scenario, { ...found, outsideState: perNode.outsideState, runs: seeds, bug, isCampaign });
     return;
   }
   const { seed, verdict } = found.outcome;

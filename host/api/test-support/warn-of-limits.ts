@@ -2,9 +2,6 @@ import type { NotChecked } from '../../../engine/index.js';
 import { namesOfChecks } from '../../../harness/check/checks.js';
 import type { Scenario } from '../../../harness/index.js';
 import { testConsole } from '../../../base/node/realm-bridge.js';
-import { doubtInvariants, type PassedRuns } from '../../../analysis/search/invariants/doubt-invariants.js';
-import { withDoubts } from '../../../analysis/search/invariants/doubted-invariant.js';
-import { simulate } from './simulate.js';
 
 const omitted = new WeakMap<Scenario, Set<string>>();
 
@@ -20,11 +17,4 @@ export function warnOfLimits(scenario: Scenario, notChecked: readonly NotChecked
     if (!known.has(check)) testConsole().warn(`${scenario.name}: not checked: ${check}: ${reason}`);
     known.add(check);
   }
-}
-
-/** Warns of the invariants that have passed, but may be unable to fail. */
-export async function warnOfDoubts(scenario: Scenario, passed: PassedRuns, checked: readonly string[]): Promise<void> {
-  const doubts = await simulate(scenario, () => doubtInvariants(scenario, passed));
-  for (const { check, reason } of withDoubts({ checked, notChecked: [] as NotChecked[] }, doubts).notChecked)
-    testConsole().warn(`${scenario.name}: not checked: ${check}: ${reason}`);
 }

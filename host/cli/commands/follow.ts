@@ -1,5 +1,4 @@
 import type { Command } from 'commander';
-import { untestedAim } from '../../../harness/check/untested-aim.js';
 import type { FollowReport } from '../../../analysis/report/json/follow-report.js';
 import { coverageLines } from '../../../analysis/report/text/coverage-lines.js';
 import { counted } from '../../../analysis/report/text/layout.js';
@@ -76,23 +75,17 @@ function screen(written: FollowReport, terminal: Terminal): string {
 }
 
 function heading(report: FollowReport, { paint }: Terminal): string {
-  const { trace, answer, steps, departure, undecided, checked, notChecked, isCounterexample } = report;
+  const { trace, answer, steps, departure, undecided, checked } = report;
   const name = paint('bold', trace);
   if (departure !== null) {
     const result = answer === 'reproduced' ? 'the counterexample is reproduced' : 'diverges from the model';
     return `${paint('red', '✗')} ${name}   ${result} at step ${departure.step} of ${steps}: ${departure.action}`;
   }
   if (undecided !== null) return `${paint('magenta', '?')} ${name}   ${paint('magenta', `undecided: ${undecided}`)}`;
-  if (isCounterexample) {
-    const result = `the protocol conforms to a counterexample of ${counted(steps, 'step')}, but its failure is not reproduced`;
-    return `${paint('yellow', '!')} ${name}   ${result}`;
-  }
   const result =
     checked.length > 0
       ? `the protocol conforms: ${counted(steps, 'step')}, matching the model`
       : `${counted(steps, 'step')}, all executed; the trace has no variables to compare`;
-  const untested = untestedAim(notChecked, 'run');
-  if (untested !== undefined) return `${paint('yellow', '!')} ${name}   ${result}, but ${untested}`;
   return `${paint('green', '✓')} ${name}   ${result}`;
 }
 

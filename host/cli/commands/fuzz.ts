@@ -233,7 +233,7 @@ async function printWorstFailure(report: FuzzReport, flags: ReportFlags, context
   // file could not be written.
   if (first.digest === null || (first.unwritten !== undefined && first.small === undefined)) {
     const { seed, property, message, reproduce, added } = first;
-    const violations = [{ property: property!, message: message ?? '' }];
+    const violations = [{ kind: 'safety', property: property!, message: message ?? '' }] as const;
     const what = { kind: 'stray', scenario: report.scenario, seed, verdict: 'violation' } as const;
     const screen = runawayScreen({ ...what, expected: false, digest: null, violations, reproduce }, terminal);
     terminal.out(`${[screen, ...addedLines(added, terminal)].join('\n')}\n`);

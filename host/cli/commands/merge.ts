@@ -36,7 +36,5 @@ async function merge(files: readonly string[], flags: MergeFlags, context: Comma
   const report = await mergeCampaigns(files, { out: flags.out, onLog: (text) => terminal.err(text) });
   terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : mergeScreen(report, terminal, flags.full));
   const isDrawn = await writeMatrix(report, flags, context);
-  if (report.failures.length > 0) return EXIT.violation;
-  if (!isDrawn) return EXIT.usage;
-  return report.verdict === 'undecided' || report.interrupted || report.missing.length > 0 ? EXIT.undecided : EXIT.ok;
+  return isDrawn || report.verdict === 'violation' ? EXIT[report.verdict] : EXIT.usage;
 }

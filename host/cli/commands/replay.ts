@@ -17,6 +17,8 @@ import { latestFailure } from '../latest-failure.js';
 import { COMMON_OPTIONS, countOption, LOGS_HELP, MORE_OPTIONS, settingOption, workersOption } from '../options.js';
 import { runawayReport, warnOfUnwritten } from '../runaway-report.js';
 import { publicReport } from './run.js';
+import { fixVerdict } from '../../../analysis/search/fixes/fix-verdict.js';
+import { REPLAY_VERDICTS, replayOutcome } from '../../../analysis/report/replay-outcome.js';
 
 /** The number of runs for `--real`. */
 const REAL_RUNS = 10;
@@ -127,7 +129,7 @@ async function replay(file: string, flags: ReplayFlags, context: CommandContext)
   }
   terminal.settle();
   const { searchFrom, ...saved } = replayed;
-  const exact = withRunsInCommand(saved, flags);
+  const exact = withRunsInCommand({ verdict: REPLAY_VERDICTS[replayOutcome(saved)], ...saved }, flags);
   const { report, verdict } =
     searchFrom === undefined
       ? withoutSearch(exact, flags, context)
@@ -136,7 +138,7 @@ async function replay(file: string, flags: ReplayFlags, context: CommandContext)
   terminal.out(
     flags.json === true ? JSON.stringify({ ...report, run: publicReport(report.run) }, null, 2) : lines.join('\n'),
   );
-  const status = exitOf(report);
+  const status = report.search?.interrupted ? EXIT.interrupted : EXIT[report.verdict];
   return status === EXIT.ok && report.run.notWritten !== undefined ? EXIT.usage : status;
 }
 
@@ -165,7 +167,7 @@ const FAILURE_AFTER_SEARCH = {
   found: 'there',
   unchecked: null,
   'earlier-rules': null,
-  'too-short': 'gone',
+  'too-short': null,
   gone: 'gone',
 } as const;
 
@@ -185,22 +187,9 @@ async function withSearch(
   const command = fileLines(exact.file, flags.set).reproduce;
   const failure = search.interrupted && search.result !== 'found' ? null : FAILURE_AFTER_SEARCH[search.result];
   return {
-    report: { ...exact, failure, search },
+    report: { ...exact, verdict: fixVerdict(search), failure, search },
     verdict: fixSearchLines(search, repro.property ?? '', command, terminal),
   };
-}
-
-/**
- * Returns the exit status. When a trace is replayed, the status says whether the replay was identical to the recording.
- * When a repro is replayed, it says whether the run failed.
- */
-function exitOf({ of, same, failure, search, earlierRules }: ReplayReport): ExitCode {
-  if (of === 'trace' && same) return EXIT.ok;
-  if (of === 'trace') return earlierRules ? EXIT.undecided : EXIT.violation;
-  if (search?.interrupted) return EXIT.interrupted;
-  if (search !== undefined && search.failures.length > 0) return EXIT.violation;
-  if (failure === null) return EXIT.undecided;
-  return failure === 'gone' ? EXIT.ok : EXIT.violation;
 }
 
 async function replayRunaway(
@@ -215,7 +204,17 @@ async function replayRunaway(
   const about = { scenario: file, seed: origin?.seed ?? '?', settings: {} };
   const run = { ...runawayReport(error, about, fileLines(file, flags.set).reproduce), ...(origin && { origin }) };
   const failure = shown === undefined || shown === error.property ? 'there' : 'another';
-  const report = { file, of: 'repro', same: true, difference: null, failure, digest: null, recorded: null, run };
+  const report = {
+    verdict: 'violation',
+    file,
+    of: 'repro',
+    same: true,
+    difference: null,
+    failure,
+    digest: null,
+    recorded: null,
+    run,
+  };
   terminal.settle();
   terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : runawayScreen(run, terminal));
   warnOfUnwritten([flags.trace, flags.history, flags.html], terminal);

@@ -16,7 +16,6 @@ import { copyLines, counted, widthOf, wrapped } from '../../../analysis/report/t
 import { legibleReport } from '../../../analysis/report/text/legible-report.js';
 import { briefRunScreen, runScreen } from '../../../analysis/report/text/run-screen.js';
 import { runawayScreen } from '../../../analysis/report/text/runaway-screen.js';
-import { untestedAim } from '../../../harness/check/untested-aim.js';
 import type { Settings } from '../../../harness/index.js';
 import { nearest } from '../../../harness/nearest.js';
 import type { SeedOutcome } from '../../../analysis/search/index.js';
@@ -45,8 +44,10 @@ import type { Terminal } from '../../../analysis/report/text/terminal.js';
 import type { MeasuredJob } from '../../workers/code-coverage/measured-job.js';
 import { CAMPAIGN_FOLDER } from '../../tasks/defaults.js';
 import { addedCoverage, type CodeCoverage } from '../../../analysis/search/fuzz/code-coverage.js';
-import { hasExtraViolation, withDoubts } from '../../../analysis/search/invariants/doubted-invariant.js';
+import { withDoubts } from '../../../analysis/search/invariants/doubted-invariant.js';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
+import { paintedSign } from '../../../analysis/report/text/painted-sign.js';
+import { openPoint } from '../../../harness/verdict/open-point.js';
 
 interface RunFlags {
   readonly seed: string;
@@ -296,12 +297,20 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   const isInterrupted = context.signal.aborted;
   const doubts = reach && !isInterrupted ? await tryInvariants({ ...job, runs: 1, plainSeed: seeds[0] }, task) : [];
   const { checked, notChecked, ...doubted } = withDoubts(listed, doubts);
-  const isIdle = checksNothing(checked);
+  const warnings = outcomes.flatMap((outcome) => outcome.warnings ?? []);
+  const unfinished = undecided > 0 || isInterrupted ? 'some runs have no verdict' : undefined;
+  const whyUndecided =
+    unfinished ??
+    openPoint({ notChecked, warnings, ...doubted }, 'run') ??
+    (checksNothing(checked) ? 'nothing was checked' : undefined);
+  const ofPassed =
+    whyUndecided === undefined ? { verdict: 'ok' as const } : { verdict: 'undecided' as const, whyUndecided };
 
   const report: SeedsReport = {
     kind: 'seeds',
     scenario: target,
     ...(bug === undefined ? {} : { bug }),
+    ...(failures.length > 0 ? { verdict: 'violation' } : ofPassed),
     runs: outcomes.length,
     failures: failures.map(publicOutcome),
     undecided,
@@ -312,13 +321,8 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
     ...(await writeCoverage(measured.reduce<CodeCoverage | undefined>(addedCoverage, undefined), terminal)),
     outcomes: outcomes.map(publicOutcome),
   };
-  terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : seedsScreen(report, isIdle, flags, context));
-  return statusOfSeeds(report);
-}
-
-function statusOfSeeds({ interrupted, failures, undecided }: SeedsReport): ExitCode {
-  if (interrupted) return EXIT.interrupted;
-  return failures.length > 0 ? EXIT.violation : undecided > 0 ? EXIT.undecided : EXIT.ok;
+  terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : seedsScreen(report, flags, context));
+  return isInterrupted ? EXIT.interrupted : EXIT[report.verdict];
 }
 
 function publicOutcome(outcome: SeedOutcome): SeedsReport['outcomes'][number] {
@@ -335,20 +339,20 @@ function publicOutcome(outcome: SeedOutcome): SeedsReport['outcomes'][number] {
   };
 }
 
-function seedsScreen(report: SeedsReport, isIdle: boolean, flags: RunFlags, { terminal }: CommandContext): string {
+function seedsScreen(report: SeedsReport, flags: RunFlags, { terminal }: CommandContext): string {
   const shown = legibleReport(report);
   const { scenario, failures, undecided, runs, outcomes, coverage } = shown;
   const warned = outcomes.filter(({ warning }) => warning !== undefined);
   const { paint } = terminal;
   const good = runs - failures.length - undecided - warned.length;
-  const reservations = reservationsOf(report, isIdle);
-  const mark = seedsMark(report, warned.length + reservations.length > 0, terminal);
+  const mark = paintedSign(report.verdict, terminal);
+  const isExplained = undecided > 0 || report.interrupted === true;
   const parts = [
     `${good} as expected`,
     `${failures.length} failed`,
     ...(undecided === 0 ? [] : [`${undecided} undecided`]),
     ...(warned.length === 0 ? [] : [`${warned.length} with warnings`]),
-    ...reservations,
+    ...(shown.whyUndecided === undefined || isExplained ? [] : [`undecided: ${shown.whyUndecided}`]),
     ...(report.interrupted ? ['interrupted'] : []),
   ];
   const bug = report.bug === undefined ? '' : `   bug ${report.bug}`;
@@ -367,20 +371,6 @@ function seedsScreen(report: SeedsReport, isIdle: boolean, flags: RunFlags, { te
     lines.push(...copyLines(commandLine('run', ...run, flags.online), commandLine('open', ...run, false), terminal));
   }
   return lines.join('\n');
-}
-
-/** Returns the reasons, other than warnings, why seeds without a failure get no ✓. */
-function reservationsOf({ failures, notChecked = [] }: SeedsReport, isIdle: boolean): string[] {
-  if (failures.length > 0) return [];
-  if (isIdle) return ['nothing was checked'];
-  const untested = untestedAim(notChecked, 'run');
-  return untested === undefined ? [] : [untested];
-}
-
-function seedsMark(report: SeedsReport, hasCaveat: boolean, { paint }: Terminal): string {
-  if (report.failures.length > 0) return paint('red', '✗');
-  if (report.undecided > 0 || report.interrupted === true) return paint('magenta', '?');
-  return hasCaveat || hasExtraViolation(report) ? paint('yellow', '!') : paint('green', '✓');
 }
 
 function gapLines(report: SeedsReport, { full }: RunFlags, terminal: Terminal): string[] {

@@ -7,7 +7,6 @@ import { uncheckedLines } from '../../../analysis/report/text/coverage-lines.js'
 import { counted, prose } from '../../../analysis/report/text/layout.js';
 import { legibleReport } from '../../../analysis/report/text/legible-report.js';
 import type { Terminal } from '../../../analysis/report/text/terminal.js';
-import { untestedAim } from '../../../harness/check/untested-aim.js';
 import { ACTIONS, MESSAGES } from '../../../harness/script/actions.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
@@ -106,12 +105,7 @@ function screen(report: ScriptReport, terminal: Terminal): string {
   const { file, difference, undecided, notChecked, actions: count } = report;
   const name = terminal.paint('bold', legible(file));
   if (difference === null) {
-    const untested = untestedAim(notChecked, 'run');
-    const result = `${name}   ${counted(count, 'action')}, all output as expected`;
-    const passed =
-      untested === undefined
-        ? `${terminal.paint('green', '✓')} ${result}`
-        : `${terminal.paint('yellow', '!')} ${result}, but ${untested}`;
+    const passed = `${terminal.paint('green', '✓')} ${name}   ${counted(count, 'action')}, all output as expected`;
     const heading =
       undecided === null
         ? passed

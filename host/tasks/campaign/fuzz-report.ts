@@ -2,16 +2,10 @@ import { definedFields } from '../../../base/maps.js';
 import { counted } from '../../../checkers/values.js';
 import { campaignGaps } from '../../../analysis/search/fuzz/campaign-gaps.js';
 import { byRankedCause } from '../../../analysis/search/fuzz/causes.js';
-import {
-  areFewUndecided,
-  checkedRunsOf,
-  concludedTotals,
-  whyCampaignUndecided,
-} from '../../../analysis/search/fuzz/check-tally.js';
+import { checkedRunsOf, concludedTotals, whyCampaignUndecided } from '../../../analysis/search/fuzz/check-tally.js';
 import { rareFinalChecks } from '../../../analysis/search/fuzz/skipped-final-checks.js';
 import type { CampaignState } from '../../../analysis/search/index.js';
 import { notCheckedIn } from '../../../harness/check/coverage.js';
-import { isRequestCoverage } from '../../../harness/check/request-coverage.js';
 import { untriedAssumptions } from '../../../harness/reach/assumptions-reach.js';
 import { addedReport } from '../../../analysis/report/json/added-report.js';
 import type { CampaignKey } from './campaign-key.js';
@@ -19,6 +13,7 @@ import type { FuzzReport } from '../../../analysis/report/json/campaign-reports.
 import type { SavedFailure } from './repro-files.js';
 import { commandLine, fileLines } from '../../../analysis/report/reproduce.js';
 import type { SmallFailure } from './shrink-failures.js';
+import { isPrecondition } from '../../../harness/check/checks-nothing.js';
 
 /** With fewer runs than this, the rule of three (3/n) is a poor approximation. */
 const RULE_OF_THREE_RUNS_MIN = 30;
@@ -29,7 +24,7 @@ export function fuzzReport(
   state: CampaignState,
   failures: readonly SavedFailure[],
   small: ReadonlyMap<SavedFailure, SmallFailure> = new Map(),
-): Omit<FuzzReport, 'interrupted' | 'campaign'> {
+): Omit<FuzzReport, 'verdict' | 'interrupted' | 'campaign'> {
   const { scenario, bug } = key;
   const { runs, undecided, events, failed, marks, faults, seconds, tally } = state;
   const checks = concludedTotals(tally.checks ?? []);
@@ -40,7 +35,7 @@ export function fuzzReport(
   return {
     scenario,
     ...(bug === undefined ? {} : { bug }),
-    verdict: failures.length > 0 ? 'violation' : !areFewUndecided(undecided, runs) || isUnchecked ? 'undecided' : 'ok',
+    ...(isUnchecked && runs > 0 && { lacksRequiredCheck: true }),
     runs,
     undecided,
     undecidedFor: tally.undecided,
@@ -59,9 +54,7 @@ export function fuzzReport(
       failures.length > 0 || isUnchecked || tally.matrix || tally.setAside || checkedRuns < RULE_OF_THREE_RUNS_MIN
         ? null
         : 3 / checkedRuns,
-    checked: checks
-      .filter((one) => one.runs > 0 && !isRequestCoverage(one))
-      .map(({ check, runs }) => ({ check, runs })),
+    checked: checks.filter((one) => one.runs > 0 && !isPrecondition(one)).map(({ check, runs }) => ({ check, runs })),
     ...(rarelyChecked.length > 0 && { rarelyChecked }),
     // Gaps matter only if the campaign found no failure.
     notChecked: [...idle, ...setAsideGap(tally), ...(failures.length > 0 ? [] : campaignGaps(tally, idle))],

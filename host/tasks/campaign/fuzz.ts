@@ -34,6 +34,7 @@ import { withDoubts, type DoubtedInvariant } from '../../../analysis/search/inva
 import { ignoreInterrupted } from '../../workers/pool/interruption.js';
 import { withComparison } from '../../../harness/instances/outside-state.js';
 import { tryModules, withTrialFailure } from './try-modules.js';
+import { campaignVerdict } from '../../../analysis/search/fuzz/campaign-verdict.js';
 
 /** Options for {@link fuzz}. They match the flags of `splitbrain fuzz`. */
 export interface FuzzOptions extends TaskOptions {
@@ -176,13 +177,8 @@ export function fuzzKnownFirst(
     const plain = repros.withWarningFiles(fuzzReport(key, state, failures, small));
     const summary = withComparison(plain, file.modules);
     const { writeErrors } = folder;
-    return {
-      ...withDoubts(summary, file.doubtedInvariants),
-      ...coverage,
-      interrupted: task.signal.aborted,
-      campaign: file.path,
-      writeErrors,
-    };
+    const evidence = { ...withDoubts(summary, file.doubtedInvariants), ...coverage, interrupted: task.signal.aborted };
+    return { ...campaignVerdict(evidence), ...evidence, campaign: file.path, writeErrors };
   });
 }
 

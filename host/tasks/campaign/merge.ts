@@ -18,6 +18,7 @@ import type { StoredCampaign } from './stored-campaign.js';
 import { withDoubts } from '../../../analysis/search/invariants/doubted-invariant.js';
 import { withComparison } from '../../../harness/instances/outside-state.js';
 import { withTrialFailure, type ModulesTrial } from './try-modules.js';
+import { campaignVerdict } from '../../../analysis/search/fuzz/campaign-verdict.js';
 
 /** Options for {@link mergeCampaigns}. */
 export interface MergeOptions {
@@ -75,10 +76,9 @@ export async function mergeCampaigns(files: readonly string[], options: MergeOpt
   const report = withComparison(repros.withWarningFiles(summary), modules);
   // All shards try the invariants on the same seeds, and the longest on the most.
   const [longest] = shards.filter(({ isOver }) => isOver).toSorted((a, b) => b.tally.runs - a.tally.runs);
-  return {
+  const evidence = {
     ...(state.failed > 0 ? report : withDoubts(report, longest?.doubtedInvariants ?? [])),
     ...coverageOfCampaign(tally, folder),
-    ...(missing.length > 0 && report.verdict === 'ok' && { verdict: 'undecided' }),
     interrupted: shards.some(({ isOver }) => !isOver),
     shards: shards.map((shard) => ({
       shard: shardText(shard.place),
@@ -88,6 +88,7 @@ export async function mergeCampaigns(files: readonly string[], options: MergeOpt
     })),
     missing,
   };
+  return { ...campaignVerdict(evidence), ...evidence };
 }
 
 /** All shards compare the same runs, but each repeats only its own seeds with separate modules. */

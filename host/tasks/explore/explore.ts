@@ -62,6 +62,9 @@ const SAMPLE_FRACTION = 1 / 4;
 /** The number of seeds to sample after a series that has ended by itself, so that a small protocol stays quick. */
 const FEW_SAMPLES = 200;
 
+/** If the time ends before this many samples, as on a busy machine, the result is undecided. */
+const SAMPLES_MIN = 20;
+
 const RULES = {
   bounds: rules.record,
   timeMs: rules.milliseconds,
@@ -212,7 +215,7 @@ async function sampleFacts(
   file: string,
   task: Task,
 ) {
-  if (task.signal.aborted || end.msLeft <= 0) return {};
+  if (task.signal.aborted || end.msLeft <= 0) return { lacksSamples: true as const };
   const runs = unfinished.stopped === 'time' ? Infinity : FEW_SAMPLES;
   let seen: SeedOutcome | undefined;
   const onFailure = (failure: SeedOutcome): void => void (seen ??= failure);
@@ -228,7 +231,8 @@ async function sampleFacts(
     repro: writeUnderFreeName(file, one.repro!),
   }));
   const facts = totals ? { samples: { ...totals, ...(otherViolations.length > 0 && { otherViolations }) } } : {};
-  if (failure === undefined) return facts;
+  const hasEnough = (totals?.seeds ?? 0) >= SAMPLES_MIN || end.msLeft > 0;
+  if (failure === undefined) return hasEnough ? facts : { ...facts, lacksSamples: true as const };
   const { seed, strategy, property, message, repro } = failure;
   const kind = isAboutService(property!) ? 'liveness' : 'safety';
   const described = {

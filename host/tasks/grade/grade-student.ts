@@ -78,7 +78,7 @@ async function missWithoutCrashes(
   const seeds = missed.flatMap(({ property, seed }) => (isAboutData(property) ? seed : [])).slice(0, CONTROL_SEEDS);
   if (faults === undefined || seeds.length === 0) return undefined;
   const outcomes = await executor
-    .submit({ kind: 'seeds', target, settings: { faults }, seeds, swarm: false, isGraded: true })
+    .submit({ kind: 'seeds', target, settings: { faults }, seeds, swarm: false })
     .catch(ignoreLostWorker);
   const miss = outcomes?.map(missOf).find(({ property }) => isAboutData(property));
   return miss && { ...miss, message: failsWithoutCrashes(miss.message) };
@@ -134,7 +134,7 @@ async function batchOf(target: string, seeds: readonly string[], executor: Execu
   if (seeds.length === 0) return { outcomes: [], lost: null };
   try {
     return {
-      outcomes: await executor.submit({ kind: 'seeds', target, settings: {}, seeds, swarm: false, isGraded: true }),
+      outcomes: await executor.submit({ kind: 'seeds', target, settings: {}, seeds, swarm: false }),
       lost: null,
     };
   } catch (error) {

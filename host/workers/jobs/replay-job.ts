@@ -31,7 +31,7 @@ import { planSchema } from '../../../harness/schema/schema.js';
 import type { Job, JobResults } from '../pool/jobs.js';
 import type { LoadScenario } from '../../input/loading/load.js';
 import { locatedInFile } from '../../input/files/located-in-file.js';
-import type { ReplayReport, RunReport } from '../../../analysis/report/json/reports.js';
+import type { ReplayFacts, RunReport } from '../../../analysis/report/json/reports.js';
 import { fileLines } from '../../../analysis/report/reproduce.js';
 import { runWithBreakpoint } from './breakpoint.js';
 import { executionModeNote, reconciled, silently } from './execution-mode-note.js';
@@ -114,7 +114,7 @@ async function replayTrace(
   text: Iterable<string>,
   load: LoadScenario,
   host: HostServices,
-): Promise<ReplayReport> {
+): Promise<ReplayFacts> {
   const name = nameOf(job.file);
   if (job.settings !== undefined)
     throw new UsageError('replay', `--set applies only to a repro, but ${name} is a trace`, 'use run with its seed');
@@ -325,7 +325,7 @@ async function storyOfTheorem(run: ScenarioRun, options: RunOptions): Promise<Pi
  * Determines whether a repro's failure still occurs. A violation of the property that the repro names always counts.
  * Any other violation counts only if the scenario does not expect it.
  */
-function failureIn(run: ScenarioRun, property: string | undefined): ReplayReport['failure'] {
+function failureIn(run: ScenarioRun, property: string | undefined): ReplayFacts['failure'] {
   if (run.verdict === 'undecided') return null;
   if (run.violations.some((violation) => violation.property === property)) return 'there';
   if (run.verdict === 'ok' || run.expected) return 'gone';
@@ -342,7 +342,7 @@ async function resultOfPass(
   { known, repro }: LoadedRepro,
   run: ScenarioRun,
   host: HostServices,
-): Promise<Pick<ReplayReport, 'failure' | 'notChecked'>> {
+): Promise<Pick<ReplayFacts, 'failure' | 'notChecked'>> {
   const { isChecked, notChecked: ofRun } = runEvidence(known, repro, run);
   const { gapsOfSharedModules } = await import('./outside-state-job.js');
   const notChecked = [...ofRun, ...(await gapsOfSharedModules(known, repro, host))];

@@ -101,7 +101,7 @@ function notesReport(run: ScenarioRun, ofCommand: readonly string[]): Pick<RunRe
     ...planNotes(run, ofFuzzer),
     ...ofTheorem,
     ...tornElementNotes(run),
-    ...notesOf(run.result, run.scenario.faults?.length ?? 0),
+    ...notesOf(run.result, run.scenario),
   ];
   const settingNotes = [...ofFuzzer, ...ofTheorem];
   return { notes, ...(settingNotes.length > 0 && { settingNotes }) };

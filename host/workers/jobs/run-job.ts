@@ -18,6 +18,8 @@ import { definedFields } from '../../../base/maps.js';
 import { reportOf } from './report-of.js';
 import { drawableOutputs, forLatencyPage, forPage, levelFor, type Outputs } from './run-outputs.js';
 import { applySettings } from '../../input/loading/apply-settings.js';
+import { openPoint } from '../../../harness/verdict/open-point.js';
+import { refuseIdleSettings } from '../../../harness/check/refuse-idle-settings.js';
 
 type RunJob = Extract<Job, { kind: 'run' }>;
 
@@ -35,6 +37,7 @@ export async function executeRun(
     return (await import('./experiment-job.js')).executeExperiment(loaded, job, progress);
   if (job.htmlFile !== undefined) pageHtml();
   const whole = await applySettings(loaded, job.settings);
+  refuseIdleSettings(whole);
   if (job.evidenceFile !== undefined && whole.check === undefined)
     throw new UsageError('no-evidence', `--evidence needs a history check, but ${whole.name} has none`);
   const given = {
@@ -75,9 +78,15 @@ export async function executeRun(
   const told = shortened
     ? withTrueScale(plain, run, shortened, whole)
     : await withCaptions(plain, run, given, settings);
-  const report = await withTriedInvariants(told, run, host);
+  const report = withOpenPoint(await withTriedInvariants(told, run, host));
   const repro = job.withRepro === true ? await reproOf(run, settings) : undefined;
   return repro === undefined ? report : { ...report, repro };
+}
+
+/** A run that has passed is undecided as the result of a command, if it has not tested what the scenario asks for. */
+function withOpenPoint(report: RunReport): RunReport {
+  const undecided = report.verdict === 'ok' && report.expected ? openPoint(report, 'run') : undefined;
+  return undecided === undefined ? report : { ...report, verdict: 'undecided', undecided, expected: false };
 }
 
 async function withCaptions(

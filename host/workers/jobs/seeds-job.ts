@@ -3,7 +3,7 @@ import { originOf } from '../../../analysis/diagnosis/repro/origin.js';
 import type { HostServices } from '../../../engine/index.js';
 import { optional } from '../../../harness/check/coverage.js';
 import { disabledBugOfRun } from '../../../harness/check/disabled-bug.js';
-import { PURPOSE, stuckRuleOf } from '../../../harness/run/purpose.js';
+import { PURPOSE } from '../../../harness/run/purpose.js';
 import { inMacrotask } from '../../../base/node/macrotask.js';
 import { fuzzSeed, type SeedOutcome } from '../../../analysis/search/index.js';
 import { NO_FAULTS } from '../../../analysis/search/fuzz/fault-tally.js';
@@ -18,6 +18,7 @@ import { rethrowWithSeed } from './rethrow-with-seed.js';
 import { totalsOfRun } from '../../../analysis/search/fuzz/check-tally.js';
 import { warningsOfSeed } from '../../../analysis/search/fuzz/warned-runs.js';
 import type { PlannedRun } from '../../../analysis/search/strategies/strategy.js';
+import { refuseIdleSettings } from '../../../harness/check/refuse-idle-settings.js';
 
 type SeedsJob = Extract<Job, { kind: 'seeds' }>;
 
@@ -41,6 +42,7 @@ export async function executeSeeds(
   post: (message: WorkerMessage) => void,
 ): Promise<SeedOutcome[]> {
   const one = await loadOnce(job.target, job.settings, load);
+  refuseIdleSettings(one);
   const bug = job.bug === undefined ? {} : { bug: job.bug };
   const outcomes: SeedOutcome[] = [];
   const now = host.now ?? (() => 0);
@@ -71,9 +73,8 @@ export async function executeSeeds(
 
 /** Runs a seed without adding random faults, and compares the result with the scenario's expected outcome. */
 function plainSeed(one: Scenario, seed: string, job: SeedsJob, host: HostServices): SeedOutcome {
-  const { settings, isGraded = false } = job;
-  // No excuse applies to a plan that adds nothing, so this rule alone gives it a campaign's verdict.
-  const options = { ...definedFields(job, ['bug', 'online']), ...(isGraded && stuckRuleOf(one)) };
+  const { settings } = job;
+  const options = definedFields(job, ['bug', 'online']);
   const run = runScenario(one, { seed, host, ...PURPOSE.verdict, ...options });
   return {
     seed,

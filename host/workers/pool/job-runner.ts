@@ -8,6 +8,7 @@ import { coverageIdOf } from '../code-coverage/measured-job.js';
 import { announcingKeys } from './announcing-keys.js';
 import { LOADING, SHARED, type Job, type WorkerMessage } from './jobs.js';
 import { awaitLateHandlers } from './late-handlers.js';
+import { addsFaults } from '../../../harness/swarm/adds-faults.js';
 
 /**
  * The jobs that this worker runs. History checks run in `check-worker.ts`, which starts faster, and grading runs in a
@@ -93,9 +94,8 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
     case 'outside-state':
       return (await import('../jobs/outside-state-job.js')).executeOutsideState(job, load, host);
     case 'has-swarm':
-      return (
-        (await (await import('../../input/loading/loaded-scenarios.js')).loadOnce(job.target, job.settings, load))
-          .swarm !== undefined
+      return addsFaults(
+        await (await import('../../input/loading/loaded-scenarios.js')).loadOnce(job.target, job.settings, load),
       );
     case 'load-trial':
       return (await import('../jobs/measure-job.js')).executeLoadTrial(job, load, host);

@@ -8,7 +8,7 @@ import type { FollowReport } from '../../../analysis/report/json/follow-report.j
 import type {
   CheckReport,
   ExperimentRunReport,
-  ReplayReport,
+  ReplayFacts,
   RunReport,
   VerifyReport,
 } from '../../../analysis/report/json/reports.js';
@@ -111,8 +111,6 @@ export type Job =
       readonly seeds: readonly string[];
       /** Whether each seed injects extra random faults, as allowed by the scenario's `swarm` setting. */
       readonly swarm: boolean;
-      /** Without `swarm`, lets a stuck subject fail a seed, as it does in a campaign. */
-      readonly isGraded?: boolean;
       /** Stop each run at the first violation. Runs always stop there if `swarm` is true. */
       readonly online?: boolean;
       /** If `swarm` is true, the time after which the job returns the outcomes so far. Default: 250. */
@@ -335,7 +333,7 @@ export interface CheckFlags {
 export interface JobResults {
   run: (RunReport & { readonly repro?: Repro }) | ExperimentRunReport;
   /** `searchFrom` is the repro with which a search should start. */
-  replay: ReplayReport & { readonly searchFrom?: Repro };
+  replay: ReplayFacts & { readonly searchFrom?: Repro };
   'fix-plan': FixPlan;
   variation: VariationOutcome | null;
   seeds: readonly SeedOutcome[];

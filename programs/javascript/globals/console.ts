@@ -27,8 +27,9 @@ export function consoleObject(process: SimulatedProcess): Console {
   if (process.host.machine.isClient)
     methods['assert'] = (holds, ...args) => {
       assert!(holds, ...args);
-      if (holds) return;
       const { trouble, cluster } = process.host;
+      trouble.hasAssertions = true;
+      if (holds) return;
       const message = typeof args[0] === 'string' ? args[0] : 'console.assert';
       trouble.noteAssertion({ message, stack: programFrames(true), calledAt: cluster.now() });
     };

@@ -31,6 +31,7 @@ import { isBuiltIn } from './resolve-module.js';
 import { excusedModule } from './excused-module.js';
 import { isTypeScript } from './source-files.js';
 import { withRealCase } from '../fs/letter-case.js';
+import { noteAssertionLibrary } from './assertion-library.js';
 
 /** The tracing packages, whose asynchronous hooks need a thread of their own and would wrap every module at each start. */
 const INSTRUMENTATION =
@@ -100,6 +101,7 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
   }
 
   load(id: string, importer: string): unknown {
+    noteAssertionLibrary(this.process, id, importer);
     if (id.startsWith('node:')) return this.builtIn(id);
     const isHooked = this.Module._load !== this.originals._load && !this.files.supplied.has(id);
     return isHooked ? this.Module._load(id, undefined, id === this.mainFile) : this.loadFile(id, undefined, importer);
@@ -180,6 +182,7 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
   private require(request: string, parent: Parent, isMain = false): unknown {
     const { Module, hooks } = this;
     const importer = this.resolver.importerOf(parent);
+    noteAssertionLibrary(this.process, request, importer);
     const binding = this.addons.substitute(request, importer);
     if (binding !== undefined) return binding;
     if (!hooks.hasSynchronous) {

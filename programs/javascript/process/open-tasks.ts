@@ -63,6 +63,7 @@ class OpenTasks {
       kind: 'hang',
       subject: task.subject(),
       since,
+      isRequest: true,
       isDormant: this.stateOf(started) === 'streaming',
       isTentative: this.stateOf(started) === 'abandoned',
     } as const;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { notCheckedIn } from '../../../harness/check/coverage.js';
 import { ignoredFields } from '../../../harness/check/ignored-fields.js';
-import { untestedAim } from '../../../harness/check/untested-aim.js';
+import { untestedAim } from '../../../harness/verdict/untested-aim.js';
 import { defineScenario, runScenario } from '../../../harness/index.js';
 import { notesOf } from '../../../harness/run/notes.js';
 import { withPlan } from '../../../harness/run/plan.js';

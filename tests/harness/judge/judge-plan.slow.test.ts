@@ -211,7 +211,7 @@ describe('all commands agree', () => {
       return outcome.property;
     };
     expect(await propertyWith({ swarm: true })).toBe('progress/stuck');
-    expect(await propertyWith({ swarm: false, isGraded: true })).toBe('progress/stuck');
+    expect(await propertyWith({ swarm: false })).toBe('progress/stuck');
     expect(await propertyWith({ swarm: false })).toBeNull();
   });
 

@@ -1,7 +1,7 @@
 import { consistencyLevels } from '../../../../checkers/consistency/levels.js';
 import { isolationLevels, weakLevels } from '../../../../checkers/transactions/levels.js';
 import { sameValue, showValue } from '../../../../checkers/values.js';
-import type { Violation } from '../../../../engine/index.js';
+import type { RecordedViolation } from '../../../../engine/index.js';
 import { listed } from '../../../../protocols/parts/narration.js';
 import { readEvidence } from '../evidence.js';
 import { describeOperation, type OperationSpan } from '../operations.js';
@@ -20,7 +20,7 @@ const BINDING = new Map([
 /** Tells a violation of a consistency level with the checker's evidence. The note defines the level. */
 export function historyCaption(
   model: RunModel,
-  violation: Violation,
+  violation: RecordedViolation,
 ): { readonly text: string; readonly note: string | undefined } {
   // A checker's message begins with the level, as in `not linearizable (key x)`.
   const verdict = `The history is ${violation.message.split(/:| \(/)[0]}`;
@@ -32,7 +32,7 @@ export function historyCaption(
   };
 }
 
-function reasonOf(model: RunModel, { evidence, message, property }: Violation): string | undefined {
+function reasonOf(model: RunModel, { evidence, message, property }: RecordedViolation): string | undefined {
   const { operations: named = [], explanation } = readEvidence(evidence);
   const operations = model.operations.filter(({ invoke }) => named.includes(invoke));
   const stale = operations

@@ -1,6 +1,6 @@
 import { counted } from '../../../../checkers/values.js';
 import { isTwin } from '../../../../engine/layout/twin-names.js';
-import type { Violation } from '../../../../engine/index.js';
+import type { RecordedViolation } from '../../../../engine/index.js';
 import { sentences, subject } from '../../../../protocols/parts/narration.js';
 import type { CaptionDraft } from './caption.js';
 import { impossibleStateCaption } from './given-state-captions.js';
@@ -37,7 +37,7 @@ function hasContinued({ events, timeOf }: RunModel, at: number): boolean {
 }
 
 /** A conclusion may rely on the protocol's guarantees, so it applies only if the property is not one of them. */
-function aftermathOf(model: RunModel, { property }: Violation): string {
+function aftermathOf(model: RunModel, { property }: RecordedViolation): string {
   const { conclusion, violations = {}, lessons = {} } = narrationOf(model, model.nodes[0] ?? '');
   const isKnown = Object.hasOwn({ ...violations, ...lessons }, property) && model.record.header.bug === undefined;
   const own = isKnown ? attempt(() => narratedConclusion(model, conclusion)) : undefined;
@@ -100,7 +100,7 @@ function faultyNodes(model: RunModel, at: number, stopped: readonly string[] = [
 }
 
 /** @param shownAt the position of the caption, which is later than `at` if the end of the run repeats it */
-function violationCaption(model: RunModel, violation: Violation, at: number, shownAt = at): CaptionDraft {
+function violationCaption(model: RunModel, violation: RecordedViolation, at: number, shownAt = at): CaptionDraft {
   const { property, message, node } = violation;
   const draft = (text: string): CaptionDraft => ({
     kind: 'violation',
@@ -128,7 +128,7 @@ function violationCaption(model: RunModel, violation: Violation, at: number, sho
   return { ...draft(text), ...(note !== undefined && { note }) };
 }
 
-function lessonOf(model: RunModel, { property, node }: Violation, at: number): string | undefined {
+function lessonOf(model: RunModel, { property, node }: RecordedViolation, at: number): string | undefined {
   const { lessons = {}, conclusion, toleratesByzantine = false } = narrationOf(model, node ?? '');
   if (byzantineAt(model, at).length > 0 && !toleratesByzantine) return conclusion && ASSUMES_HONESTY;
   // With a planted bug, the violation says nothing about the protocol itself.

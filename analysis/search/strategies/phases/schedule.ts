@@ -1,7 +1,7 @@
 import { extended } from '../../../../base/objects.js';
 import type { Judgement } from '../../../../checkers/index.js';
 import { HeldRun, type WaitingMessage } from '../../../../engine/control/held-run.js';
-import type { HandAction, History, Micros, Violation } from '../../../../engine/index.js';
+import type { HandAction, History, Micros, RecordedViolation } from '../../../../engine/index.js';
 import { checkedPart, type HistoryCheck } from '../../../../harness/history/history-check.js';
 import { historyCheckOf } from '../../../../harness/history/history-checks.js';
 import type { Watch } from '../../../../harness/check/watch.js';
@@ -145,7 +145,7 @@ export class Schedule {
   }
 
   /** Returns the run's violation of safety, if any. */
-  violation(): Violation | undefined {
+  violation(): RecordedViolation | undefined {
     const { kernel, clients } = this.run.system;
     const check = historyCheckOf(this.stage.scenario);
     if (this.run.isOver) {

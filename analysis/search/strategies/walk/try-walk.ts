@@ -1,7 +1,5 @@
-import { divergingCheck } from '../../../../harness/history/history-checks.js';
-import { isLivenessViolation } from '../../../../harness/check/liveness.js';
+import { isSafety } from '../../../../harness/check/liveness.js';
 import { descriptionOf } from '../../../../harness/description/system-description.js';
-import type { ScenarioRun } from '../../../../harness/index.js';
 import type { Attempt } from '../../../../harness/judge/judge-plan.js';
 import { patienceOf } from '../../../../harness/liveness/recovery-period.js';
 import { PURPOSE } from '../../../../harness/run/purpose.js';
@@ -27,10 +25,10 @@ export function tryForSafety({ scenario, judge }: SearchContext, walk: WalkPlan)
   const { end } = walk.frame;
   const until = Math.min(afterOwnTimeline(scenario, end), Math.max(end, scenario.until));
   const short = judge(planOf(scenario, { ...walk.added, until, explored: 'safety' }), PURPOSE.safety);
-  if (!violatesSafety(short.run)) return { attempt: short, isFinal: false };
+  if (!short.run.violations.some(isSafety)) return { attempt: short, isFinal: false };
   // With a recovery period, the failure has an ordinary plan, which a corrected protocol passes in full.
   const whole = judge(fullPlanOf(walk));
-  const isFinal = violatesSafety(whole.run) || whole.run.verdict === 'undecided';
+  const isFinal = whole.run.violations.some(isSafety) || whole.run.verdict === 'undecided';
   return { attempt: isFinal ? whole : short, isFinal };
 }
 
@@ -54,12 +52,4 @@ export function tryWithEnding(context: SearchContext, walk: WalkPlan): WalkResul
 /** Returns the plan of a walk that heals, and lasts to the end of the scenario. */
 export function fullPlanOf({ added, frame: { scenario, end } }: WalkPlan): SwarmPlan {
   return planOf(scenario, { ...added, ...lengthFor(scenario, end) });
-}
-
-/** Replicas that differ at the end of a walk have had no time to converge. */
-function violatesSafety(run: ScenarioRun): boolean {
-  return run.violations.some(
-    (violation) =>
-      divergingCheck(run.scenario, violation.property) === undefined && !isLivenessViolation(run, violation),
-  );
 }

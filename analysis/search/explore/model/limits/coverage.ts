@@ -56,7 +56,11 @@ export function modelCoverageOf(model: ExploredModel, scenario: Scenario, reache
   const { check } = model.history;
   const timedProperties = timedPropertiesOf(scenario);
   const others: [name: string, skipped: string | null][] = [[DEADLOCK, whyNoDeadlockCheck(model)]];
-  if (check !== null) others.unshift([check.name, check.skipped ?? (check.hasInput ? null : 'no operation succeeded')]);
+  if (check !== null)
+    others.unshift([
+      check.name,
+      check.skipped ?? (check.hasInput ? null : 'no run has a successful operation and another on the same key'),
+    ]);
   for (const name of ['properties', 'progress', 'availability', 'recovery'] as const)
     if (scenario[name] !== undefined) others.push([`the scenario's ${name}`, 'these checks need a run with times']);
   return {

@@ -23,6 +23,8 @@ export class HistoryMonitor {
   private readonly model: AnyModel | null = null;
   private readonly view: HistoryView | null = null;
   private readonly leftOut: readonly string[];
+  /** True once a run has sent two operations to one object. A single one cannot show that another was lost. */
+  private hasRelatedOperations = false;
 
   constructor(scenario: Scenario) {
     const check = historyCheckOf(scenario);
@@ -60,6 +62,7 @@ export class HistoryMonitor {
     if (event.type === 'invoke') {
       const operation = invoked(full, 0);
       assertKnownOperations(model, [operation]);
+      this.hasRelatedOperations ||= key in before;
       return { histories: { ...before, [key]: afterInvocation(history, operation) } };
     }
     const operation: Operation = completed(
@@ -68,7 +71,7 @@ export class HistoryMonitor {
       0,
     );
     const after = afterCompletion(model, history, operation);
-    check!.hasInput ||= event.type === 'ok';
+    check!.hasInput ||= event.type === 'ok' && this.hasRelatedOperations;
     if (after.orders.length > 0 || check!.skipped !== null) return { histories: { ...before, [key]: after } };
     return { property: check!.name, message: `no order of the operations explains ${describe(model, operation)}` };
   }

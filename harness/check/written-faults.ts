@@ -1,0 +1,80 @@
+import { kindOf } from '../../engine/faults/fault.js';
+import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
+import { ANY_MARK } from '../../engine/faults/triggers.js';
+import type { Fault, IdleFault, RunResult } from '../../engine/index.js';
+import { didYouMean } from '../nearest.js';
+import type { Scenario } from '../schema/scenario.js';
+import { labelsHint } from '../wording/program-notes.js';
+import type { CheckCoverage } from './coverage.js';
+
+const WRITTEN = 'the written ';
+
+/**
+ * Says for each of a scenario's own faults whether a run has injected it. An explicit plan has no entries, because its
+ * faults were drawn.
+ */
+export function writtenFaultCoverage({ faults = [], plan }: Scenario, result: RunResult): CheckCoverage[] {
+  if (faults.length === 0 || plan !== undefined || result.ending === 'violation') return [];
+  const idle = neverInjected(result);
+  return faults.map((fault, i) => {
+    const skipped = idle.find(({ number }) => number === i);
+    const reason = skipped === undefined ? null : `it was never injected: ${whyIdle(skipped, result)}`;
+    return { check: `${WRITTEN}fault ${i + 1} (${fault.do})`, reason, isRequired: false };
+  });
+}
+
+/** Returns the entry for a strategy that `swarm.strategies` names. */
+export function writtenStrategyCoverage(name: string, hasApplied: boolean): CheckCoverage {
+  const reason = hasApplied ? null : 'it found nothing to try in this system; remove it from swarm.strategies';
+  return { check: `${WRITTEN}strategy ${name}`, reason, isRequired: false };
+}
+
+/** True for the entry of a fault or a strategy that the scenario asks for. */
+export function isWritten({ check }: Pick<CheckCoverage, 'check'>): boolean {
+  return check.startsWith(WRITTEN);
+}
+
+/** Fields without an effect are listed as not checked instead. */
+export function neverInjected({ idleFaults }: RunResult): IdleFault[] {
+  return idleFaults.filter(({ stage }) => stage !== 'field');
+}
+
+/** Explains why a fault was never injected. `number` is the fault's zero-based index in the plan. */
+export function whyNeverInjected(number: number, fault: Fault, result: RunResult): string {
+  const idle = neverInjected(result).find((one) => one.number === number);
+  if (idle !== undefined) return whyIdle(idle, result);
+  return fault.when === undefined && (fault.at ?? 0) + (fault.after ?? 0) > result.virtualTime
+    ? 'it was scheduled after the end of the run'
+    : 'it was skipped to keep a majority available';
+}
+
+export function whyIdle({ fault, came, stage, missing, roles }: IdleFault, result: RunResult): string {
+  const { when } = fault;
+  if (hasTarget(fault) && (targetOf(fault) === 'clients' || /^c\d+$/.test(String(targetOf(fault)))))
+    return 'it applies only to nodes, not to clients (use a link or partition fault for clients)';
+  if (stage === 'ahead') return 'its trigger fired, but the run ended during its "after" delay';
+  if (when !== undefined && came === 0) {
+    if (when.systemCall !== undefined) return `no program made a system call that matches "${when.systemCall}"`;
+    if (when.mark === undefined) {
+      const type = when.sent ?? when.delivered!;
+      return `no ${type} was ${when.sent === undefined ? 'delivered' : 'sent'}${labelsHint(type, result)}`;
+    }
+    if (when.mark === ANY_MARK) return 'no mark occurred';
+    const names = [...result.marks.keys()];
+    return `the mark "${when.mark}" never occurred (marks in this run: ${names.join(', ') || 'none'})${didYouMean(when.mark, names)}`;
+  }
+  if (missing.length > 0) {
+    const nobody = `no node had the role ${missing.map((role) => `"${role}"`).join(' or ')} at that time`;
+    return `${nobody} (roles present: ${roles.join(', ') || 'none'})`;
+  }
+  return stage === 'nobody'
+    ? whySkipped(fault)
+    : `its trigger event occurred ${came ?? 0} times, but never matched the other conditions in "when"`;
+}
+
+/** Explains why a fault that was due found nothing to act on. */
+function whySkipped(fault: Fault): string {
+  if (fault.do === 'partition')
+    return `it would separate no nodes${'isolate' in fault.shape ? '' : ', or one of its selectors matched no node'}`;
+  return `its target matched no ${'connection' in kindOf(fault).fields ? 'open connection' : 'node'}`;
+}

@@ -1,0 +1,80 @@
+import type { Violation } from '../../engine/index.js';
+import { isElectionRule } from '../../engine/programs/election-rules.js';
+import { optional } from '../check/coverage.js';
+import type { RunEvidence, RunOptions, ScenarioRun } from '../check/scenario-run.js';
+import { asViolation, DEFECTS, forbids, WARNING_KINDS, type Warning } from '../wording/warning.js';
+
+/** The options of a run that bear on its verdict. The scenario adds `strict` and `expects`. */
+export type Policy = Pick<RunOptions, 'sought' | 'warnings' | 'waives'>;
+
+const WAIVED = 'a shrunk run may lack the operations or the random choices that this needs';
+
+/** Turns the evidence of a run into its verdict. No other function writes one. */
+export function decide(collected: RunEvidence, policy: Policy = {}): ScenarioRun {
+  const { defects: _, ...run } = withoutWaived(withDefects(collected, policy), policy);
+  const { scenario, violations } = run;
+  const sought = typeof scenario.expects === 'object' ? scenario.expects.violation : undefined;
+  if (violations.length > 0) {
+    const expected = violations.every(({ property }) => property === sought);
+    return { ...run, verdict: 'violation', undecided: null, expected };
+  }
+  const isDecided = run.undecided === null;
+  return { ...run, verdict: isDecided ? 'ok' : 'undecided', expected: isDecided && sought === undefined };
+}
+
+/** Decides a run again, after a repetition has shown a further violation. That one names the failure. */
+export function failedWith(run: RunEvidence, violation: Violation): ScenarioRun {
+  return decide({ ...run, violations: [violation, ...run.violations] }, { warnings: false });
+}
+
+/** Moves the findings that fail the run from its warnings to its violations. */
+function withDefects(run: RunEvidence, policy: Policy): RunEvidence {
+  const { scenario, violations: ofChecks, warnings, defects = [] } = run;
+  if (warnings.length === 0 && defects.length === 0) return run;
+  const forbidden = forbiddenWarnings(run, policy);
+  const moved = (some: readonly Warning[]): Violation[] => some.map((warning) => violationOf(warning, run));
+  const without = (some: readonly Warning[]): Warning[] => warnings.filter((warning) => !some.includes(warning));
+  // The repro of a broken rule keeps its property, even if harm follows.
+  const hasSoughtRule = isElectionRule(policy.sought) && forbidden[0]?.kind === policy.sought;
+  if (forbidden.length > 0 && (ofChecks.length === 0 || hasSoughtRule))
+    return { ...run, violations: [...moved(forbidden), ...ofChecks], warnings: without(forbidden) };
+  if (ofChecks.length === 0) {
+    const isDefect = (warning: Warning): boolean => defects.some(({ message }) => warning.message.startsWith(message));
+    return { ...run, violations: defects, warnings: without(warnings.filter(isDefect)) };
+  }
+  // Beside a failure, the other findings explain it. An expected violation must not hide a further defect.
+  if (typeof scenario.expects !== 'object') return run;
+  const further = forbidden.filter(({ kind }) => DEFECTS.includes(kind) && !isElectionRule(kind));
+  return { ...run, violations: [...ofChecks, ...moved(further)], warnings: without(further) };
+}
+
+function forbiddenWarnings({ scenario, warnings, finding }: RunEvidence, policy: Policy): Warning[] {
+  const examined = policy.warnings === false ? DEFECTS : WARNING_KINDS;
+  // Correct code often shows a minor difference, such as a temporary file after a crash, so `true` does not forbid it.
+  const allowed = scenario.strict === true && finding?.kind === 'minor difference' ? 'side-effect' : undefined;
+  const kinds = examined.filter((kind) => kind !== policy.sought && kind !== allowed && forbids(scenario, kind));
+  return [policy.sought, ...kinds].flatMap((kind) => warnings.filter((warning) => warning.kind === kind));
+}
+
+function violationOf(warning: Warning, { result }: RunEvidence): Violation {
+  const rule = result.brokenRules?.find(({ kind, node }) => kind === warning.kind && node === warning.node);
+  return { ...asViolation(warning), ...(rule && { event: rule.event }) };
+}
+
+/** If the policy waives every violation, their properties are listed as not checked instead. */
+function withoutWaived(run: RunEvidence, { waives }: Policy): RunEvidence {
+  const { violations } = run;
+  if (waives === undefined || violations.length === 0) return run;
+  if (!violations.every((violation) => waives(violation, run))) return run;
+  const violated = new Set(violations.map(({ property }) => property));
+  return {
+    ...run,
+    violations: [],
+    stalls: [],
+    progress: violated.has('progress') ? null : run.progress,
+    coverage: run.coverage.map((entry) => (violated.has(entry.check) ? optional(entry.check, WAIVED) : entry)),
+    properties: run.properties.map((judged) =>
+      judged.verdict === 'violation' ? { property: judged.property, verdict: 'undecided', says: WAIVED } : judged,
+    ),
+  };
+}

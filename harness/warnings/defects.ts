@@ -1,0 +1,104 @@
+import type { PartySilence } from '../../engine/clients/operation-ledger.js';
+import type { Violation } from '../../engine/index.js';
+import { isServed, TIMED_OUT } from '../../engine/operations/is-served.js';
+import type { JudgedRun } from '../check/scenario-run.js';
+import { descriptionOf } from '../description/system-description.js';
+import { exemptionLine, isExempt } from '../liveness/exemptions.js';
+import { lastingFaultsOf } from '../liveness/lasting-faults.js';
+import type { Liveness } from '../liveness/liveness-judge.js';
+import { FAILURES_MIN } from '../liveness/service-record.js';
+import type { SubjectResult } from '../liveness/unserved-subject.js';
+import type { Scenario } from '../schema/scenario.js';
+import { asViolation, STUCK, warningKindOf, type Warning, type WarningKind } from '../wording/warning.js';
+import type { Findings } from './find-warnings.js';
+import { EXEMPTION_ADVICE, warningOf } from './liveness-report.js';
+
+/** The kinds of warning that can be defects, if the continuation leaves no doubt. */
+const ENDLESS: readonly (WarningKind | undefined)[] = ['stall', 'hang', 'chatter'];
+/** With this many changes between the nodes that answer, serving is no duty of a single leader. */
+const ALTERNATIONS_MIN = 4;
+
+/** Returns the option by which endless waiting fails a run. A scenario that shows another violation is broken on purpose. */
+export function stuckRuleOf({ expects }: Scenario): { failsIfStuck: boolean } {
+  return { failsIfStuck: typeof expects !== 'object' || ENDLESS.includes(warningKindOf(expects.violation)) };
+}
+
+/**
+ * Returns the violations that a continuation has proved: something has stopped serving for good, or never comes to rest.
+ *
+ * @param findings undefined if the continuation has followed only the unserved subjects
+ */
+export function findDefects(
+  run: JudgedRun,
+  warnings: readonly Warning[],
+  { subjects }: Liveness,
+  findings: Findings | undefined,
+): Violation[] {
+  const stuck = isExplainedByOwnFault(run) ? [] : subjects.filter(isNeverServed).map(stuckViolation);
+  const unanswered = findings === undefined || findings.outstanding.hasActiveFault ? [] : waitsIn(warnings, findings);
+  const chatter = warnings.filter(({ kind }) => kind === 'chatter').map(asViolation);
+  // A hang has a source line, and so says more, unless the scenario has asked for `progress` by name.
+  const ofService = run.scenario.progress === undefined ? [unanswered, stuck] : [stuck, unanswered];
+  return ofService.find(({ length }) => length > 0) ?? chatter;
+}
+
+/** Only `progress` claims service under a lasting fault that the scenario has written. */
+function isExplainedByOwnFault({ scenario, result }: JudgedRun): boolean {
+  if (scenario.progress !== undefined || scenario.plan !== undefined) return false;
+  return descriptionOf(scenario).timeline.hasLastingFault && lastingFaultsOf(result).length > 0;
+}
+
+function isNeverServed({ answer }: SubjectResult): boolean {
+  return answer === 'stuck' || answer === 'blocking';
+}
+
+function stuckViolation(result: SubjectResult): Violation {
+  return { ...asViolation(warningOf(result)), property: STUCK, ...exemptionDetails(result.exemptionLine) };
+}
+
+function exemptionDetails(line: string | undefined): Pick<Violation, 'details'> {
+  return line === undefined ? {} : { details: [EXEMPTION_ADVICE, line] };
+}
+
+function waitsIn(warnings: readonly Warning[], findings: Findings): Violation[] {
+  const { scenario } = findings.run;
+  return warnings.flatMap((warning) => {
+    const request = unansweredRequest(warning, findings);
+    if (request === undefined) return [];
+    const line = scenario.isBuiltIn === true ? undefined : exemptionLine(scenario, request, []);
+    return { ...asViolation(warning), ...exemptionDetails(line) };
+  });
+}
+
+/** Returns the request of the workload that a warning shows to be unanswered for good, if there is one. */
+function unansweredRequest({ kind, node }: Warning, findings: Findings): string | undefined {
+  const { run, outstanding, trouble } = findings;
+  if (kind === 'stall')
+    return outstanding.silences(trouble).find((silence) => silence.party === node && isDead(silence, findings))
+      ?.request;
+  if (kind !== 'hang') return undefined;
+  const overdue = outstanding.overdue(trouble).find((operation) => operation.node === node);
+  if (overdue !== undefined) return overdue.request;
+  const calls = outstanding.waits(trouble).filter((wait) => wait.node === node && wait.isRequest === true);
+  const timedOut = trouble.unknown.filter(({ error }) => error === TIMED_OUT);
+  const unanswered = [...timedOut, ...trouble.open.map((operation) => ({ ...operation, endedAt: Infinity }))];
+  return unanswered.find(
+    ({ request, startedAt, endedAt }) =>
+      !isExempt(run.scenario, request) && calls.some(({ since }) => since >= startedAt && since <= endedAt),
+  )?.request;
+}
+
+/**
+ * True for a node that used to answer, and has fallen silent while its peers take turns in answering. A former leader may
+ * ignore clients by design, and so may a node that is no longer a member.
+ */
+function isDead(silence: PartySilence, { run: { scenario, result }, trouble }: Findings): boolean {
+  const { request, party, isClient, hasAnswered, attempts, since } = silence;
+  if (isClient || !hasAnswered || attempts < FAILURES_MIN) return false;
+  if ((scenario.membership ?? scenario.standby) !== undefined) return false;
+  const last = trouble.unknown.findLast((outcome) => outcome.request === request && outcome.node === party);
+  if (last?.error !== TIMED_OUT) return false;
+  const from = Math.max(since, result.quietSince);
+  const answers = result.history.filter((event) => event.f === request && event.time > from && isServed(event));
+  return answers.filter(({ node }, i) => i > 0 && node !== answers[i - 1]!.node).length >= ALTERNATIONS_MIN;
+}

@@ -1,6 +1,6 @@
 # A GitHub Actions workflow that fuzzes each pull request. Copy it to .github/workflows/, and name your scenario file.
 # If a seed fails, the run's artifact has the minimized repro and failure.html, which opens in any browser. A
-# handler that never returns has only the repro. Warnings fail the job only if the scenario has `strict: true`.
+# handler that never returns has only the repro. An undecided campaign fails the job too.
 # The artifact `coverage` is an lcov file with the functions and branches that ran.
 name: Fuzz
 

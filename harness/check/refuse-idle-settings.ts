@@ -10,8 +10,11 @@ import { unknownOptionNodes } from './option-nodes.js';
  * @throws UsageError if a setting cannot have an effect, or names an unknown node
  */
 export function refuseIdleSettings(scenario: Scenario): void {
-  const [idle] = [...unknownOptionNodes(scenario), ...ignoredFields(scenario)];
-  if (idle === undefined) return;
-  const message = `${scenario.file ?? scenario.name}: ${idle.check}: ${idle.reason}`;
+  const [problem] = [
+    ...unknownOptionNodes(scenario).map(({ check, reason }) => `${check}: ${reason}`),
+    ...ignoredFields(scenario).map(({ check, reason }) => `${check} ${reason.replace(/^it /, '')}`),
+  ];
+  if (problem === undefined) return;
+  const message = `${scenario.file ?? scenario.name}: ${problem}`;
   throw new UsageError('idle-setting', message, 'correct the setting, or remove it');
 }

@@ -15,7 +15,8 @@ export function decide(collected: RunEvidence, policy: Policy = {}): ScenarioRun
   const { scenario, violations } = run;
   const sought = typeof scenario.expects === 'object' ? scenario.expects.violation : undefined;
   if (violations.length > 0) {
-    const expected = violations.every(({ property }) => property === sought);
+    const shown = violations.filter(({ property }) => property === sought);
+    const expected = violations.every((violation) => shown.some((other) => isSameFailure(violation, other)));
     return { ...run, verdict: 'violation', undecided: null, expected };
   }
   const isDecided = run.undecided === null;
@@ -25,6 +26,13 @@ export function decide(collected: RunEvidence, policy: Policy = {}): ScenarioRun
 /** Decides a run again, after a repetition has shown a further violation. That one names the failure. */
 export function failedWith(run: RunEvidence, violation: Violation): ScenarioRun {
   return decide({ ...run, violations: [violation, ...run.violations] }, { warnings: false });
+}
+
+/** One step can break several invariants, and one history several rules of its check. */
+function isSameFailure(a: Violation, b: Violation): boolean {
+  if (a.property === b.property) return true;
+  if (a.evidence !== undefined) return b.evidence !== undefined && a.part === b.part;
+  return a.event !== undefined && a.event === b.event;
 }
 
 /** Moves the findings that fail the run from its warnings to its violations. */

@@ -2,6 +2,7 @@ import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { linearizableStore } from '../shared/key-value-workload.js';
 import { fixedSchedule, read, write } from '../shared/scripted-workload.js';
 import { evenNetwork, threeScriptedNodes } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /** The write of 2 reaches only n1. A read through n2 finds it there. A later read through n3 contacts n2 but not n1. */
 export const bugNewOldInversion: ScenarioInput = {
@@ -62,6 +63,7 @@ export const bugTiedTags: ScenarioInput = {
     read('300ms', 'c4', 'n2'),
     read('400ms', 'c3', 'n1'),
   ],
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const bugDuplicatedReply: ScenarioInput = {

@@ -3,6 +3,7 @@ import { bothAreServed, read, write } from '../caching/workload.js';
 import { linearizableStore, mixedWorkload } from '../shared/key-value-workload.js';
 import { scenariosOf } from '../shared/scenarios-of.js';
 import { writeAmplification } from './experiments/write-amplification.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /** Writes one key per letter, each followed by a checkpoint, and reads them all at the end. */
 function writing(keys: string) {
@@ -25,6 +26,7 @@ export const scenarios = scenariosOf(bTree, [
     name: 'b-tree/happy-path',
     summary: 'Nine keys go into pages of four entries. The root splits, and then a leaf.',
     teaches: 'An update is durable once it is in the log. A checkpoint later writes the changed pages in place.',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...writing('abcdefgh'),

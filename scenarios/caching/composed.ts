@@ -3,6 +3,7 @@ import { raft } from '../../protocols/raft/protocol.js';
 import type { SystemDefinition } from '../../harness/schema/scenario.js';
 import { linearizableStore } from '../shared/key-value-workload.js';
 import { bothAreServed } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /* The cache as a part, with Raft behind its `store` port. */
 
@@ -93,6 +94,7 @@ export const scenarios: readonly SystemDefinition[] = [
     check: linearizableStore,
     until: '2200ms',
     expects: { violation: 'linearizable' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'caching/raft-write-around',
@@ -108,6 +110,7 @@ export const scenarios: readonly SystemDefinition[] = [
     check: linearizableStore,
     until: '2s',
     expects: { violation: 'linearizable' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...storm(3),

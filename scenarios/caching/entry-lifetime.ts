@@ -1,6 +1,7 @@
 import { caching } from '../../protocols/caching/protocol.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { clients, CLUSTER, baseScenario, noTimeout, read, write } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /* Scenarios for expiry, refresh and eviction. */
 
@@ -37,6 +38,7 @@ export const scenarios: readonly ScenarioInput[] = [
     until: '2s',
     options: { writes: 'around', ttlMs: 200, ttlJitter: 0.5 },
     check: { consistency: 'bounded-staleness', model: 'kv', staleness: { time: '250ms' } },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...withoutStoreAtTheEnd,
@@ -68,6 +70,7 @@ export const scenarios: readonly ScenarioInput[] = [
         within: '300ms',
       },
     ],
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'caching/refresh-unflushed',
@@ -79,6 +82,7 @@ export const scenarios: readonly ScenarioInput[] = [
     options: { reads: 'through', writes: 'back', ttlMs: 200, refreshAhead: 0.5, flushMs: 500 },
     script: [write(100, 'c1', 'a', 1), ...readsOf(250, 'xx')],
     check: baseScenario.check,
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...withoutStoreAtTheEnd,

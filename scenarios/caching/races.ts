@@ -1,6 +1,7 @@
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { caching } from '../../protocols/caching/protocol.js';
 import { CLUSTER, baseScenario, noTimeout, read, write } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /* Scenarios in which a slow message or call is overtaken by a later one. */
 
@@ -28,6 +29,7 @@ export const scenarios: readonly ScenarioInput[] = [
       ],
     },
     script: [read(100, 'c1', 'a'), read(200, 'c2', 'b'), write(300, 'c3', 'c', 1), read(600, 'c2', 'b')],
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...scripted,
@@ -40,6 +42,7 @@ export const scenarios: readonly ScenarioInput[] = [
     options: { writes: 'through', storeMs: 1, storeTimes: 'constant' },
     network: { latency: '1ms', links: [{ from: 'store', to: 'cache', latency: '200ms' }] },
     script: [write(100, 'c1', 'a', 1), write(200, 'c2', 'b', 2), ...[250, 350, 500].map((at) => read(at, 'c3', 'c'))],
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...scripted,
@@ -53,6 +56,7 @@ export const scenarios: readonly ScenarioInput[] = [
     options: { reads: 'through', storeMs: 1, storeTimes: 'constant' },
     network: { latency: '1ms', links: [{ from: 'store', to: 'cache', latency: '200ms' }] },
     script: [read(100, 'c1', 'a'), write(150, 'c2', 'b', 1), read(200, 'c3', 'c')],
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...scripted,
@@ -63,6 +67,7 @@ export const scenarios: readonly ScenarioInput[] = [
     options: { writes: 'back', leases: false, flushMs: 500 },
     network: { links: [{ from: 'a', to: 'cache', types: ['Fill'], latency: '200ms' }] },
     script: [read(100, 'c1', 'a'), write(200, 'c2', 'b', 1), read(500, 'c3', 'c')],
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...scripted,

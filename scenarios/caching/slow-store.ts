@@ -1,6 +1,7 @@
 import { caching } from '../../protocols/caching/protocol.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { clients, baseScenario, noTimeout, read, write } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /* Scenarios in which the store is slow or overloaded. Every request must still get a response. */
 
@@ -30,6 +31,7 @@ export const slowStore: ScenarioInput = {
   teaches:
     'Every fetched value is already stale when it arrives, so the cache rejects it. To prevent starvation, a reader ' +
     'that has waited through five fetches or five writes is given a fetched value, which is not cached.',
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const slowStoreThrough: ScenarioInput = {
@@ -43,6 +45,7 @@ export const slowStoreThrough: ScenarioInput = {
     'fetch.',
   options: { ...contended.options, reads: 'through' },
   network: { links: [{ from: 'store', to: 'cache', latency: '150ms' }] },
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const overloadedStore: ScenarioInput = {
@@ -57,4 +60,5 @@ export const overloadedStore: ScenarioInput = {
     ...noTimeout,
     { property: 'eventually', name: 'a request is refused', holds: { event: 'fail' }, within: '1s' },
   ],
+  swarm: NO_ADDED_FAULTS,
 };

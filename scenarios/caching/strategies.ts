@@ -1,5 +1,6 @@
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { clients, CLUSTER, baseScenario, noTimeout, oneKey, slowFills } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /*
  * Readers fill the cache on a miss while writers update the store. The cache must never serve a value that is older
@@ -34,6 +35,7 @@ export const scenarios: readonly ScenarioInput[] = [
     options: { leases: false, ttlMs: 0 },
     network: slowFills,
     expects: { violation: 'linearizable' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'caching/two-writers',
@@ -53,6 +55,7 @@ export const scenarios: readonly ScenarioInput[] = [
       { at: '1s', client: 'c3', request: 'read', args: { key: 'x' }, target: 'c' },
     ],
     check: { consistency: 'linearizable', model: 'kv' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...baseScenario,
@@ -74,6 +77,7 @@ export const scenarios: readonly ScenarioInput[] = [
       'reappears.',
     options: { reads: 'through', writes: 'back', capacity: 2 },
     clients: { ...clients, keys: 8 },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...baseScenario,
@@ -95,6 +99,7 @@ export const scenarios: readonly ScenarioInput[] = [
       'load on the store.',
     options: { writes: 'around', ttlMs: 500 },
     expects: { violation: 'linearizable' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...baseScenario,

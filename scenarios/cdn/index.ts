@@ -4,6 +4,7 @@ import { ttlTradeOff } from './experiments/ttl.js';
 import type { Experiment } from '../../harness/experiment/experiment.js';
 import type { SystemDefinition } from '../../harness/schema/scenario.js';
 import { bothAreServed, read, write } from '../caching/workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 function edges(options: Partial<Cdn['options']>, originNodes = 1): SystemDefinition['parts'] {
   return {
@@ -73,6 +74,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     ],
     check: regular,
     until: '2s',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'cdn/origin-down',
@@ -104,6 +106,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
       { property: 'eventually', name: 'an edge revalidates', holds: { mark: 'stale-while-revalidate' }, within: '2s' },
     ],
     until: '3s',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'cdn/stormy',

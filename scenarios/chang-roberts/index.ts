@@ -2,6 +2,7 @@ import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { changRoberts } from '../../protocols/chang-roberts/protocol.js';
 import { scenariosOf } from '../shared/scenarios-of.js';
 import { changRobertsComplexity } from './experiments/ring-complexity.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 const stormy: ScenarioInput = {
   name: 'chang-roberts/stormy',
@@ -79,6 +80,7 @@ export const scenarios = scenariosOf(changRoberts, [
     network: { links: [{ from: 'n3', to: 'n4', loss: 1 }] },
     until: '5s',
     expects: { violation: 'everybody learns' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'chang-roberts/crashed-process',
@@ -101,6 +103,7 @@ export const scenarios = scenariosOf(changRoberts, [
     options: { identities: [6, 1, 2, 6, 4, 3] },
     until: '2s',
     expects: { violation: 'one leader' },
+    swarm: NO_ADDED_FAULTS,
   },
   changRobertsComplexity,
 ]);

@@ -5,6 +5,7 @@ import { strategies } from './experiments/strategies.js';
 import type { Experiment } from '../../harness/experiment/experiment.js';
 import type { SystemDefinition } from '../../harness/schema/scenario.js';
 import { linearizableStore } from '../shared/key-value-workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 type Options = Partial<Deployment['options']>;
 type ServerOptions = Partial<AppServer['options']>;
@@ -47,6 +48,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
       'An old instance stops only when the previous replacement is ready. The update needs no spare machines, but a ' +
       'third of the capacity is missing while it runs.',
     availability: 1,
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...versions({ strategy: 'recreate' }),
@@ -55,6 +57,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     teaches: 'Recreate is the only strategy under which two versions never run together. The price is downtime.',
     availability: 0.75,
     until: '3s',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...versions({ strategy: 'canary', canarySteps: [0.25] }, { errorFraction: 0.6 }),
@@ -65,6 +68,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
       'parts.deploy.options.strategy to blue-green or rolling to see the same version harm several times as many ' +
       'requests.',
     availability: 0.9,
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...versions({ strategy: 'canary', canarySteps: [0.05] }, { errorFraction: 1 }),
@@ -91,6 +95,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     check: linearizableStore,
     expects: { violation: 'linearizable' },
     until: '2s',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...versions({ endpointDelayMs: 200 }),
@@ -101,6 +106,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     teaches:
       'Kubernetes signals a pod and updates the routers at the same time, so a graceful shutdown is not enough. With ' +
       '--set parts.deploy.options.preStopMs=300, the instance keeps accepting requests until none is sent to it.',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...versions(
@@ -115,6 +121,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
       'The grace period includes the hook, and must cover the slowest request as well. With --set ' +
       'parts.deploy.options.gracePeriodMs=600, every request is completed.',
     clients: { count: 50, rate: 60, operations: work },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...versions(

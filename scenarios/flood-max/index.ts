@@ -2,6 +2,7 @@ import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { floodMax } from '../../protocols/flood-max/protocol.js';
 import { scenariosOf } from '../shared/scenarios-of.js';
 import { floodMaxComplexity } from './experiments/complexity.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /** The two largest UIDs are at opposite ends of the line. */
 const farApart = { topology: 'line', identities: [9, 1, 2, 3, 4, 8] };
@@ -73,6 +74,7 @@ export const scenarios = scenariosOf(floodMax, [
     options: { ...farApart, diameter: 3 },
     until: '1s',
     expects: { violation: 'the maximum leads' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'flood-max/lost-messages',
@@ -109,6 +111,7 @@ export const scenarios = scenariosOf(floodMax, [
     network: { latency: { uniform: ['21ms', '60ms'] } },
     until: '1s',
     expects: { violation: 'the maximum leads' },
+    swarm: NO_ADDED_FAULTS,
   },
   stormy,
   {

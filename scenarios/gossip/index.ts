@@ -6,6 +6,7 @@ import { rounds } from './experiments/rounds.js';
 import type { SystemDefinition } from '../../harness/schema/scenario.js';
 import { read, write } from '../caching/workload.js';
 import { readsWrittenValues } from '../shared/reply-checks.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 const happyPath: ScenarioInput = {
   name: 'gossip/happy-path',
@@ -17,6 +18,7 @@ const happyPath: ScenarioInput = {
   options: { repairedAfterMs: 0 },
   script: [write(50, 'c1', 'n1', 1), read(1_500, 'c2', 'n12')],
   until: '3s',
+  swarm: NO_ADDED_FAULTS,
 };
 
 const staleRead: ScenarioInput = {
@@ -29,6 +31,7 @@ const staleRead: ScenarioInput = {
   check: { consistency: 'read-your-writes', model: 'kv' },
   expects: { violation: 'read-your-writes' },
   until: '1s',
+  swarm: NO_ADDED_FAULTS,
 };
 
 const overtakenWrite: ScenarioInput = {

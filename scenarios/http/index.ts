@@ -6,6 +6,7 @@ import { lossExperiment } from './experiments/loss.js';
 import type { SystemDefinition } from '../../harness/schema/scenario.js';
 import { bothAreServed, read, write } from '../caching/workload.js';
 import { linearizableStore } from '../shared/key-value-workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 function site(options: Partial<Http['options']>): SystemDefinition['parts'] {
   return {
@@ -98,6 +99,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
       'parts.web.options.version=http2, GOAWAY tells the device that it can safely send the request again.',
     ...losesRequests({ version: 'http1', gracefulClose: true, idleMs: 500, deviceIdleMs: 6_000 }),
     script: [fetch(100, 'c1'), fetch(735, 'c1')],
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'http/dead-connection',
@@ -107,6 +109,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
       'lose one request. With --set parts.web.options.pingMs=300, pings keep the connection open and test it.',
     ...losesRequests({ natIdleMs: 500, timeoutMs: 300, retransmitsMax: 15 }),
     script: [100, 1_000, 1_400, 1_800, 2_200].map((atMs) => fetch(atMs, 'c1')),
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'http/pool-exhausted',
@@ -116,6 +119,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
       'parts.web.options.connectionsMax=8, or with --set parts.web.options.version=http2, no request waits.',
     ...losesRequests({ version: 'http1', timeoutMs: 800 }, 500),
     script: Array.from({ length: 8 }, (_, i) => fetch(100, `c${i + 1}`)),
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'http/stormy',

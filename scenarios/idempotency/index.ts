@@ -4,6 +4,7 @@ import { raft } from '../../protocols/raft/protocol.js';
 import { doubleClicks } from './experiments/double-clicks.js';
 import type { SystemDefinition } from '../../harness/schema/scenario.js';
 import { linearizableStore } from '../shared/key-value-workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 type ScriptedRequests = NonNullable<SystemDefinition['script']>;
 
@@ -46,6 +47,7 @@ const chargedTwice: SystemDefinition = {
   teaches: 'A key in one server’s memory protects only against the duplicates that reach that server.',
   script: clicks([1_000, 1_200]),
   expects: { violation: 'At Most Once' },
+  swarm: NO_ADDED_FAULTS,
 };
 
 const chargedOnce: SystemDefinition = {
@@ -54,6 +56,7 @@ const chargedOnce: SystemDefinition = {
   summary: 'A double click reaches two servers that share their keys, and the second click gets the stored response.',
   teaches: 'Both clicks succeed, but only the first reaches the payment service.',
   script: clicks([1_000, 1_200]),
+  swarm: NO_ADDED_FAULTS,
 };
 
 const inProgress: SystemDefinition = {
@@ -65,6 +68,7 @@ const inProgress: SystemDefinition = {
     'A key needs three states: unseen, in progress and completed. The server must claim the key atomically before ' +
     'it causes the effect.',
   script: clicks([1_000, 1_020, 1_040, 1_300]),
+  swarm: NO_ADDED_FAULTS,
 };
 
 const reusedKey: SystemDefinition = {
@@ -75,6 +79,7 @@ const reusedKey: SystemDefinition = {
     'Replaying the first response would confirm a charge that was never made. A key protects only until it expires, ' +
     'so it must outlive the longest retry.',
   script: clicks([1_000, 1_200, 2_200], [25, 40, 40]),
+  swarm: NO_ADDED_FAULTS,
 };
 
 const crashBeforeRecord: SystemDefinition = {

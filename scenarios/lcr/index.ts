@@ -1,6 +1,7 @@
 import { lcr } from '../../protocols/lcr/protocol.js';
 import { lcrComplexity } from '../chang-roberts/experiments/ring-complexity.js';
 import { scenariosOf } from '../shared/scenarios-of.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 export const scenarios = scenariosOf(lcr, [
   {
@@ -32,6 +33,7 @@ export const scenarios = scenariosOf(lcr, [
     network: { links: [{ from: 'n3', to: 'n4', latency: '60ms' }] },
     until: '4s',
     expects: { violation: 'everybody learns' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'lcr/drifting-clock',
@@ -43,6 +45,7 @@ export const scenarios = scenariosOf(lcr, [
     clocks: { offsetMax: 0, driftPpmMax: 0, perNode: { n4: { driftPpm: -250_000 } } },
     until: '4s',
     expects: { violation: 'everybody learns' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'lcr/lost-message',
@@ -53,6 +56,7 @@ export const scenarios = scenariosOf(lcr, [
     network: { links: [{ from: 'n3', to: 'n4', loss: 1 }] },
     until: '4s',
     expects: { violation: 'everybody learns' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'lcr/stormy',

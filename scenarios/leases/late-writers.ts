@@ -1,5 +1,6 @@
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { adding, aThenB, CLUSTER, whenChecked } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 export const happyPath: ScenarioInput = {
   name: 'leases/happy-path',
@@ -13,6 +14,7 @@ export const happyPath: ScenarioInput = {
   clients: { ...adding, target: { nodes: ['a', 'b', 'c'] }, stop: '5s' },
   properties: [{ property: 'mutual exclusion', enter: whenChecked, leave: { mark: 'left-section' } }],
   progress: '2s',
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const pausedHolder: ScenarioInput = {

@@ -1,5 +1,6 @@
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { aThenB, busy, CLUSTER, whenChecked } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 export const clockJump: ScenarioInput = {
   name: 'leases/clock-jump',
@@ -45,6 +46,7 @@ export const delayedReply: ScenarioInput = {
   until: '4s',
   network: { links: [{ from: 'lock', to: 'a', types: ['Granted'], latency: '800ms' }] },
   script: [...busy('a', 10, 70), ...busy('b', 1000, 10)],
+  swarm: NO_ADDED_FAULTS,
 };
 
 /**

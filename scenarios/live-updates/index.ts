@@ -5,6 +5,7 @@ import { delayExperiment } from './experiments/delay.js';
 import type { SystemDefinition } from '../../harness/schema/scenario.js';
 import { write } from '../caching/workload.js';
 import { linearizableStore } from '../shared/key-value-workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 const DEVICES = ['laptop', 'phone'];
 const CROWD = Array.from({ length: 12 }, (_, i) => `phone${i + 1}`);
@@ -125,6 +126,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     parts: feed({ natIdleMs: 300 }, ['phone']),
     properties: everyDeviceIsUpdated('1s', ['phone']),
     expects: { violation: 'phone receives an update' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'live-updates/reconnect-storm',

@@ -6,6 +6,7 @@ import { slowBackend } from './experiments/slow-backend.js';
 import { twoChoices } from './experiments/two-choices.js';
 import type { SystemDefinition } from '../../harness/schema/scenario.js';
 import { linearizableStore } from '../shared/key-value-workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 type Options = Partial<LoadBalancer['options']>;
 
@@ -38,6 +39,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     teaches: 'Weighted round robin spreads the turns of the large server evenly, instead of sending them in a burst.',
     availability: 1,
     until: '2s',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...pool({ healthIntervalMs: 200, healthTimeoutMs: 100, ejectAfter: 0 }),
@@ -69,6 +71,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     clients: { count: 40, rate: 100, operations: [{ request: 'work', args: {} }] },
     availability: 0.9,
     until: '3s',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...pool({ policy: 'sticky', ejectAfter: 2 }),

@@ -5,6 +5,7 @@ import { amplification } from './experiments/amplification.js';
 import type { ScenarioDefinition, SystemDefinition } from '../../harness/schema/scenario.js';
 import { bothAreServed, read, write } from '../caching/workload.js';
 import { linearizableStore, mixedWorkload } from '../shared/key-value-workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 const oneStore = { protocol: lsmTree, nodes: 1, network: { latency: '1ms' }, check: linearizableStore } as const;
 
@@ -59,6 +60,7 @@ export const scenarios: readonly (ScenarioDefinition | SystemDefinition | Experi
       ...readEach(700, 'a'),
     ],
     until: '1s',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     protocol: lsmTree,
@@ -74,6 +76,7 @@ export const scenarios: readonly (ScenarioDefinition | SystemDefinition | Experi
     properties: [{ property: 'always', name: 'no write is rejected', holds: { not: { event: 'fail' } } }],
     until: '3s',
     expects: { violation: 'no write is rejected' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'lsm-tree/sharded',

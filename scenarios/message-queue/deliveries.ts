@@ -1,5 +1,6 @@
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { baseScenario, crashesAfterEffect, crashesAtWork, producers } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 const lost = { ...baseScenario, faults: crashesAfterEffect } as const;
 
@@ -20,6 +21,7 @@ export const scenarios: readonly ScenarioDefinition[] = [
         complete: true,
       },
     ],
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...baseScenario,
@@ -107,6 +109,7 @@ export const scenarios: readonly ScenarioDefinition[] = [
     options: { consumer: 'careless', sticky: false, promise: 'at-least-once', visibilityMs: 300, workMs: 400 },
     clients: { ...producers, count: 1, operationsMax: 1 },
     expects: { violation: 'delivered in the end' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...baseScenario,

@@ -2,6 +2,7 @@ import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, mixedWorkload } from '../shared/key-value-workload.js';
 import { fixedSchedule, standingAfter, write } from '../shared/scripted-workload.js';
 import { administer, linearizableWithAdministration } from './administration.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /** Shared settings for scenarios in which the configuration changes while clients keep working. */
 const underAdministration = {
@@ -124,6 +125,7 @@ export const bugScenarios: readonly ScenarioInput[] = [
     nodeOptions: standingAfter(3, { n1: 150 }),
     until: '1s',
     script: [1, 2, 3, 4, 5].map((value) => write('300ms', `c${value}`, 'n1', value)),
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...fixedSchedule,

@@ -4,6 +4,7 @@ import type { Experiment } from '../../harness/experiment/experiment.js';
 import { clockSkew } from './experiments/clock-skew.js';
 import type { ScenarioDefinition, SystemDefinition } from '../../harness/schema/scenario.js';
 import { stormy, stormyFailover } from './storms.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /** Each site has one client, in its own region. */
 const CLIENTS = { dublin: 'c1', tokyo: 'c2', virginia: 'c3' } as const;
@@ -74,6 +75,7 @@ export const scenarios: readonly (ScenarioDefinition | SystemDefinition | Experi
       '--set options.timestamps=hybrid, the eggs survive, although concurrent updates can still be lost.',
     options: { type: 'set', digestMs },
     expects: { violation: 'eventual' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...sharedCart,
@@ -91,6 +93,7 @@ export const scenarios: readonly (ScenarioDefinition | SystemDefinition | Experi
       ...readBoth(1_600, 'cart'),
     ],
     until: '1800ms',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...twoSites,
@@ -108,6 +111,7 @@ export const scenarios: readonly (ScenarioDefinition | SystemDefinition | Experi
       at(1_000, 'tokyo', 'get', { key: 'room' }),
     ],
     until: '1200ms',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...twoSites,
@@ -129,6 +133,7 @@ export const scenarios: readonly (ScenarioDefinition | SystemDefinition | Experi
     check: { consistency: 'linearizable', model: 'counter' },
     until: '1100ms',
     expects: { violation: 'linearizable' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     protocol: multiSite,
@@ -148,6 +153,7 @@ export const scenarios: readonly (ScenarioDefinition | SystemDefinition | Experi
       ...readBoth(900, 'word'),
     ],
     until: '1s',
+    swarm: NO_ADDED_FAULTS,
   },
   stormy,
   stormyFailover,

@@ -4,6 +4,7 @@ import { recovery } from './experiments/recovery.js';
 import type { SystemDefinition } from '../../harness/schema/scenario.js';
 import { cluster, work, WORKERS } from './cluster.js';
 import { eachReply } from '../shared/reply-checks.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 const namesItsPod = eachReply('a pod answers from one worker', ['work'], ({ node, output }, all) => {
   if (output.worker !== node) return `but ${node} answered`;
@@ -46,6 +47,7 @@ const staleCache: SystemDefinition = {
   parts: cluster({ cacheDelayMs: 900, expectations: false }),
   expects: { violation: 'No Surplus Pods' },
   until: '4s',
+  swarm: NO_ADDED_FAULTS,
 };
 
 const expectations: SystemDefinition = {
@@ -57,6 +59,7 @@ const expectations: SystemDefinition = {
   parts: cluster({ cacheDelayMs: 900 }),
   properties: [converges('4s')],
   until: '4s',
+  swarm: NO_ADDED_FAULTS,
 };
 
 const partitionedWorker: SystemDefinition = {
@@ -102,6 +105,7 @@ const crashLoop: SystemDefinition = {
   properties: [converges('3s')],
   expects: { violation: 'all replicas are ready' },
   until: '4s',
+  swarm: NO_ADDED_FAULTS,
 };
 
 const livenessCascade: SystemDefinition = {
@@ -115,6 +119,7 @@ const livenessCascade: SystemDefinition = {
   availability: 0.9,
   expects: { violation: 'availability' },
   until: '4s',
+  swarm: NO_ADDED_FAULTS,
 };
 
 const outOfMemory: SystemDefinition = {
@@ -128,6 +133,7 @@ const outOfMemory: SystemDefinition = {
   availability: 0.8,
   expects: { violation: 'availability' },
   until: '2500ms',
+  swarm: NO_ADDED_FAULTS,
 };
 
 const stormy: SystemDefinition = {

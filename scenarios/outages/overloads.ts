@@ -6,6 +6,7 @@ import { primaryBackup } from '../../protocols/primary-backup/protocol.js';
 import { shardRouter } from '../../protocols/shard-router/protocol.js';
 import type { PartDefinition, SystemDefinition } from '../../harness/schema/scenario.js';
 import { repaired } from './repaired.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 const overload = {
   network: { latency: { uniform: ['1ms', '2ms'] } },
@@ -156,6 +157,7 @@ const stackExchange2016: SystemDefinition = {
     ],
   },
   until: '10s',
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const overloads: readonly SystemDefinition[] = [

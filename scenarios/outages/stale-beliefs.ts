@@ -6,6 +6,7 @@ import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { linearizableStore } from '../shared/key-value-workload.js';
 import { fixedSchedule, read, standingAfter, write, type ScriptedRequest } from '../shared/scripted-workload.js';
 import { repaired } from './repaired.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 const hbaseLease: ScenarioDefinition = {
   protocol: leases,
@@ -157,6 +158,7 @@ const riak2013: ScenarioDefinition = {
     get('500ms', 'c3', 'n3'),
   ],
   expects: { violation: 'No Lost Write' },
+  swarm: NO_ADDED_FAULTS,
 };
 
 /** Outages in which nothing fails permanently, but a node or client acts on stale information. */

@@ -1,5 +1,6 @@
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { acknowledges, afterSend, CLUSTER, consumes, scriptedSetup, producers, send } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 export const happyPath: ScenarioInput = {
   name: 'partitioned-log/happy-path',
@@ -11,6 +12,7 @@ export const happyPath: ScenarioInput = {
   until: '3s',
   clients: producers,
   progress: '500ms',
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const lostAnswers: ScenarioInput = {

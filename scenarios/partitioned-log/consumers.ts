@@ -1,5 +1,6 @@
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { CLUSTER, never, scriptedSetup, producers } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /** Four seconds of traffic, followed by enough time to consume the backlog. */
 const baseScenario = {
@@ -86,6 +87,7 @@ export const orderOfAKey: ScenarioInput = {
   options: { ...STALL, delivery: 'at-least-once', workMs: 60 },
   clients: { ...baseScenario.clients, count: 1, keys: 1, think: { exponential: { mean: '5ms' } } },
   properties: [fifo],
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const orderAcrossKeys: ScenarioInput = {
@@ -95,6 +97,7 @@ export const orderAcrossKeys: ScenarioInput = {
   teaches: 'There is no ordering across partitions. Records that must stay in order need the same key.',
   clients: { ...orderOfAKey.clients!, keys: 6 },
   expects: { violation: 'uniform FIFO order' },
+  swarm: NO_ADDED_FAULTS,
 };
 
 // -- Delivery --
@@ -220,4 +223,5 @@ export const tooSlowConsumer: ScenarioInput = {
   teaches: 'The log is the only buffer, and it is finite. The retention limit determines how far a consumer may lag.',
   options: { workMs: 50, retainedMax: 10 },
   expects: { violation: 'No Record Skipped' },
+  swarm: NO_ADDED_FAULTS,
 };

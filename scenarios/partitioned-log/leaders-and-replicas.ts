@@ -1,5 +1,6 @@
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { acknowledges, afterSend, never, scriptedSetup, producers, send } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 export const laggingFollower: ScenarioInput = {
   ...scriptedSetup,
@@ -47,6 +48,7 @@ export const distantFollower: ScenarioInput = {
   until: '1200ms',
   clients: { ...producers, count: 2, think: '10ms' },
   properties: [never('all replicas stay in sync', { mark: 'changed-in-sync' })],
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const followerAhead: ScenarioInput = {

@@ -1,5 +1,6 @@
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { holdUntil, lose, fixedSchedule, propose, proposers } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 export const happyPath: ScenarioInput = {
   name: 'paxos/happy-path',
@@ -12,6 +13,7 @@ export const happyPath: ScenarioInput = {
   network: { latency: '10ms' },
   properties: [{ property: 'uniform agreement', deliver: { mark: 'learned' }, message: 'val', complete: true }],
   script: [propose('10ms', 'c1', 'n1', 'a'), propose('200ms', 'c2', 'n3', 'b')],
+  swarm: NO_ADDED_FAULTS,
 };
 
 /**
@@ -37,6 +39,7 @@ export const duellingProposers: ScenarioInput = {
     'here, but a proposer cannot distinguish a slow rival from a crashed one, so the two preempt each other forever.',
   options: { timeoutMs: 30, cure: 'none' },
   expects: { violation: 'progress' },
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const randomBackOff: ScenarioInput = {
@@ -47,6 +50,7 @@ export const randomBackOff: ScenarioInput = {
     'With a fixed timeout, the two proposers stay in lockstep. With random delays, one of them eventually runs ' +
     'uninterrupted for the four message delays that it needs. Compare paxos/duelling-proposers.',
   options: { timeoutMs: 30, cure: 'back-off' },
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const distinguishedProposer: ScenarioInput = {

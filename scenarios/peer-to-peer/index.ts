@@ -2,6 +2,7 @@ import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { peerToPeer } from '../../protocols/peer-to-peer/protocol.js';
 import { scenariosOf } from '../shared/scenarios-of.js';
 import { eachReply } from '../shared/reply-checks.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 const reachesAnother = eachReply('a ping reaches another peer', ['ping'], ({ node, output }) =>
   output.peer === node ? `but ${node} has sent that ping` : null,
@@ -36,6 +37,7 @@ export const scenarios = scenariosOf(peerToPeer, [
     teaches:
       'A NAT admits packets only from addresses that its peer has sent to. The first check is therefore dropped, but ' +
       'it opens the NAT of its sender for the check in the other direction.',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...callBy('relay'),
@@ -45,6 +47,7 @@ export const scenarios = scenariosOf(peerToPeer, [
       'A symmetric NAT uses a new port for each destination, so Bob opens his NAT for the wrong one. With --set ' +
       'options.relay=false, signalling still succeeds, but the peers never connect.',
     options: { nats: ['symmetric', 'port-restricted'] },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...callBy('direct'),
@@ -54,6 +57,7 @@ export const scenarios = scenariosOf(peerToPeer, [
       'The peers must resolve a collision in opposite ways. With --bug both-polite, each answers an offer that no ' +
       'longer exists, and neither connects.',
     script: [ping('10ms', 'c1', 'alice'), ping('10ms', 'c2', 'bob')],
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...callBy('direct'),
@@ -63,6 +67,7 @@ export const scenarios = scenariosOf(peerToPeer, [
       'Checks succeed in a different order at each end, so one peer must choose for both. With --bug ' +
       'skips-nomination, Bob sends through a relay while Alice uses the direct path.',
     network: { latency: '10ms', links: [{ from: ['alice', 'bob'], to: ['alice', 'bob'], latency: '60ms' }] },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'peer-to-peer/stormy',

@@ -2,6 +2,7 @@ import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, linearizableStore, mixedWorkload, mostlyQuick } from '../shared/key-value-workload.js';
 import { fixedSchedule, read, write } from '../shared/scripted-workload.js';
 import { takingOverAfter, threeAndTwoWitnesses, twoAndAWitness } from './configurations.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 export const semiSynchronous: ScenarioInput = {
   name: 'primary-backup/semi-synchronous',
@@ -56,6 +57,7 @@ export const staleReplicas: ScenarioInput = {
   clients: { ...mixedWorkload, keys: 1, target: 'random', think: { exponential: { mean: '10ms' } } },
   check: linearizableStore,
   expects: { violation: 'linearizable' },
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const bugEarlyAnswer: ScenarioInput = {

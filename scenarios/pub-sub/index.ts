@@ -8,6 +8,7 @@ import { priorities } from './experiments/priorities.js';
 import type { SystemDefinition } from '../../harness/schema/scenario.js';
 import { stormy } from './stormy.js';
 import { publish, series } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 type Property = NonNullable<SystemDefinition['properties']>[number];
 
@@ -67,6 +68,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     ),
     properties: [allAcknowledged('audit')],
     until: '1500ms',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'pub-sub/slow-subscriber',
@@ -95,6 +97,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
       },
     ],
     until: '2100ms',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'pub-sub/dead-letters',
@@ -120,6 +123,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     script: series(6, 'jobs', 500, 25),
     properties: [allAcknowledged('dead')],
     until: '2s',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'pub-sub/webhooks',
@@ -153,6 +157,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
       provider: { protocol: rateLimiter, uses: { backend: 'sms' }, options: { limit: 20, burst: 1 } },
       sms: { protocol: appServer, options: { serviceMs: 1, serviceTimes: 'constant' } },
     },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...passwordAfterCampaign,
@@ -172,6 +177,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
       sms: { protocol: appServer, options: { serviceMs: 1, serviceTimes: 'constant' } },
     },
     expects: { violation: 'the password is sent within 250 ms' },
+    swarm: NO_ADDED_FAULTS,
   },
   stormy,
   priorities,

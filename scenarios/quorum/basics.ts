@@ -2,6 +2,7 @@ import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre } from '../shared/key-value-workload.js';
 import { follows, happens, never, servedWithin } from '../shared/liveness-properties.js';
 import { noBackgroundRepair, scriptedSetup, read, registerWorkload, regularStore, write } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 export const happyPath: ScenarioInput = {
   name: 'quorum/happy-path',
@@ -19,6 +20,7 @@ export const happyPath: ScenarioInput = {
   clients: { ...registerWorkload, stop: '4s' },
   check: regularStore,
   progress: '1s',
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const levels: ScenarioInput = {
@@ -95,4 +97,5 @@ export const refusals: ScenarioInput = {
   until: '500ms',
   script: REFUSED.map((operation) => ({ ...operation, at: '50ms', client: 'c1', target: 'n1' })),
   properties: REFUSED.map(({ request: name }) => happens(`${name} is refused`, { event: 'fail', name }, '200ms')),
+  swarm: NO_ADDED_FAULTS,
 };

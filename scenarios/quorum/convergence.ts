@@ -2,6 +2,7 @@ import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre } from '../shared/key-value-workload.js';
 import { ceases, happens, never, servedWithin } from '../shared/liveness-properties.js';
 import { blindWorkload, contextualWorkload, noBackgroundRepair, scriptedSetup, read, write } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /** n6 joins or leaves the ring every 300 ms, and all nodes lose power just after they learn of each change. */
 const CHANGES = Array.from({ length: 28 }, (_, i) => ({
@@ -128,6 +129,7 @@ export const convergenceScenarios: readonly ScenarioInput[] = [
       { at: '2s', client: 'c5', request: 'join', args: { node: 'n5' }, target: 'n1' },
       { at: '4s', client: 'c5', request: 'leave', args: { node: 'n2' }, target: 'n3' },
     ],
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'quorum/bug-torn-give-away',

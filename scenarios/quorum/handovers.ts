@@ -2,6 +2,7 @@ import type { ScriptedRequest } from '../shared/scripted-workload.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { ceases, happens, never, servedWithin } from '../shared/liveness-properties.js';
 import { scriptedSetup, read, regularStore, write } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 const KEYS = ['x', 'y', 'z'];
 
@@ -41,6 +42,7 @@ const replacedNode: ScenarioInput = {
     ceases('handovers end', { mark: 'handed-off' }, '1500ms'),
     ...servedWithin('50ms', 'c1', 'c2'),
   ],
+  swarm: NO_ADDED_FAULTS,
 };
 
 const rejoiningNode: ScenarioInput = {

@@ -1,6 +1,7 @@
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { never } from '../shared/liveness-properties.js';
 import { get, scriptedSetup, put, read, write } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /**
  * Two clients read the same version and write concurrently through different nodes. A third client reconciles the
@@ -31,6 +32,7 @@ const siblings: ScenarioInput = {
     'version, so both are kept as siblings. A write whose context includes both replaces both.',
   options: { versions: 'dotted', settledAfterMs: 1_000 },
   properties: [never('the merged cart replaces both', { mark: 'siblings', detail: { count: 3 } })],
+  swarm: NO_ADDED_FAULTS,
 };
 
 /** Two clients read the same version, and then write one after the other through the same node. */
@@ -66,6 +68,7 @@ export const versionScenarios: readonly ScenarioInput[] = [
       'Version vectors detect concurrent writes through different nodes. For writes through one node, see ' +
       'quorum/same-coordinator.',
     options: { ...siblings.options, versions: 'vectors' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...concurrentPuts,
@@ -80,6 +83,7 @@ export const versionScenarios: readonly ScenarioInput[] = [
     until: '450ms',
     script: concurrentPuts.script.slice(0, -3),
     expects: { violation: 'No Lost Write' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...sameCoordinator,
@@ -91,6 +95,7 @@ export const versionScenarios: readonly ScenarioInput[] = [
       'vectors fix it.',
     options: { versions: 'vectors' },
     expects: { violation: 'No Lost Write' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...sameCoordinator,
@@ -100,6 +105,7 @@ export const versionScenarios: readonly ScenarioInput[] = [
       'Each version has its own identifier (its dot), stored separately from the versions that its writer had seen. ' +
       'Two writes through the same node can therefore be kept as siblings.',
     options: { versions: 'dotted', settledAfterMs: 800 },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...skewed,
@@ -111,6 +117,7 @@ export const versionScenarios: readonly ScenarioInput[] = [
       'its client gets no error. Better clocks make this rarer, but only causal versioning prevents it.',
     script: [write('100ms', 'c1', 'n1', 1), write('300ms', 'c2', 'n2', 2), read('500ms', 'c2', 'n2')],
     expects: { violation: 'No Lost Write' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...skewed,
@@ -126,6 +133,7 @@ export const versionScenarios: readonly ScenarioInput[] = [
       put('300ms', 'c2', 'n2', 2),
       get('500ms', 'c2', 'n2'),
     ],
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...scriptedSetup,

@@ -1,6 +1,7 @@
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, mixedWorkload } from '../shared/key-value-workload.js';
 import { administer, n1LeadsFirst, linearizableWithAdministration, never, theLeaderStays } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /** Invalid requests: n9 does not exist, n5 is not a voter yet, and n1 is already a voter. */
 const refused = [
@@ -65,6 +66,7 @@ export const quietAdministration: ScenarioInput = {
     { name: 'every request is answered', property: 'always', holds: { not: { event: 'info' } } },
   ],
   progress: '1s',
+  swarm: NO_ADDED_FAULTS,
 };
 
 type Args = Readonly<Record<string, string | readonly string[]>>;
@@ -135,4 +137,5 @@ export const administrators: ScenarioInput = {
     { name: 'no transfer is given up', property: 'always', holds: { not: { mark: 'gave-up-transfer' } } },
     { name: 'n3 leads in the end', property: 'eventually', holds: { mark: 'became-leader', node: 'n3' }, within: '3s' },
   ],
+  swarm: NO_ADDED_FAULTS,
 };

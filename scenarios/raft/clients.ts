@@ -2,6 +2,7 @@ import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, linearizableStore } from '../shared/key-value-workload.js';
 import { read, standingAfter, write } from '../shared/scripted-workload.js';
 import { never, threeScriptedServers } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 const updates = {
   nodes: 3,
@@ -20,6 +21,7 @@ export const lostUpdate: ScenarioInput = {
     'another client’s write can come between them. raft/compare-and-set and raft/locked-update show two solutions.',
   clients: { count: 3, operations: [{ request: 'read', then: [{ request: 'write' }] }] },
   expects: { violation: 'no lost update' },
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const compareAndSet: ScenarioInput = {
@@ -39,6 +41,7 @@ export const compareAndSet: ScenarioInput = {
       },
     ],
   },
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const lockedUpdate: ScenarioInput = {
@@ -60,6 +63,7 @@ export const lockedUpdate: ScenarioInput = {
     ],
     think: '10ms',
   },
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const overload: ScenarioInput = {

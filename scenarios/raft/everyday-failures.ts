@@ -1,6 +1,7 @@
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, linearizableStore, mixedWorkload, mostlyQuick } from '../shared/key-value-workload.js';
 import { fiveBusyServers, storeInDataCentre, theLeaderStays } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 export const happyPath: ScenarioInput = {
   name: 'raft/happy-path',
@@ -32,6 +33,7 @@ export const steadyLeader: ScenarioInput = {
     { name: 'every client is answered', property: 'always', holds: { not: { event: 'info' } } },
     { name: 'no read is refused', property: 'always', holds: { not: { event: 'fail', name: 'read' } } },
   ],
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const leaderCrash: ScenarioInput = {

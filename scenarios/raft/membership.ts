@@ -9,6 +9,7 @@ import {
   theLeaderStays,
   threeScriptedServers,
 } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /** Each request needs its own client, because none of them gets a reply. */
 function ask(at: number, client: string, target: string, request: string, args: Parameters<typeof administer>[2]) {
@@ -87,6 +88,7 @@ export const scenarios: readonly ScenarioInput[] = [
     ],
     check: linearizableWithAdministration,
     properties: [theLeaderStays('1500ms')],
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'raft/removed-leader-is-needed',

@@ -5,6 +5,7 @@ import { rateLimiter, type RateLimiter } from '../../protocols/rate-limiter/prot
 import { bursts } from './experiments/bursts.js';
 import type { SystemDefinition } from '../../harness/schema/scenario.js';
 import { linearizableStore } from '../shared/key-value-workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 type Options = Partial<RateLimiter['options']>;
 
@@ -49,6 +50,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     parts: local({ algorithm: 'fixed-window', limit: 5 }),
     script: requestsAt(series(14, 935, 10)),
     until: '2s',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...exact,
@@ -58,6 +60,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     parts: local({ algorithm: 'leaky-bucket', limit: 10, queueMax: 5 }),
     script: requestsAt(series(8, 100, 1)),
     until: '1s',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...exact,
@@ -67,6 +70,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     parts: local({ algorithm: 'sliding-log', limit: 3 }, 2),
     script: requestsAt(series(8, 1_000, 1), 2),
     until: '2s',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...exact,
@@ -78,6 +82,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     parts: shared({ algorithm: 'sliding-log', limit: 3 }),
     script: requestsAt(series(8, 1_000, 1), 2),
     until: '2s',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...exact,
@@ -90,6 +95,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     clocks: { offsetMax: 0, driftPpmMax: 0, perNode: { 'limiter-2': { offset: -200_000 } } },
     script: requestsAt(series(20, 1_000, 20), 2),
     until: '2s',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'rate-limiter/stormy',

@@ -1,6 +1,7 @@
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { allAreAnswered, baseScenario, customers, shopIsOpen } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /*
  * An order takes money from the payment service and goods from the stock service. If either service refuses, the other
@@ -31,6 +32,7 @@ export const scenarios: readonly ScenarioDefinition[] = [
       ...allAreAnswered,
       { property: 'always', name: 'the view needs no snapshot', holds: { not: { mark: 'snapshot' } } },
     ],
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...baseScenario,
@@ -42,6 +44,7 @@ export const scenarios: readonly ScenarioDefinition[] = [
       'Orders are confirmed sooner, because the steps run in parallel. In return, both services must know when to ' +
       'compensate.',
     options: { style: 'choreographed', stock: 1_000 },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...baseScenario,
@@ -50,6 +53,7 @@ export const scenarios: readonly ScenarioDefinition[] = [
     teaches:
       'A saga does not roll back. It runs a compensating action, such as a refund for a charge. With ' +
       '--bug confirms-early, an order is confirmed before its stock is reserved.',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...baseScenario,
@@ -75,6 +79,7 @@ export const scenarios: readonly ScenarioDefinition[] = [
       '--bug forgets-early-undo, the early cancellation is ignored, and the customer is charged for a failed order.',
     options: { style: 'choreographed', stock: 5 },
     network: { links: [{ from: 'orders', to: 'payment', latency: '60ms' }] },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...baseScenario,
@@ -133,6 +138,7 @@ export const scenarios: readonly ScenarioDefinition[] = [
         within: '200ms',
       },
     ],
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...crowded,
@@ -144,6 +150,7 @@ export const scenarios: readonly ScenarioDefinition[] = [
       'Other sagas can see a step that may later be compensated. A saga is eventually atomic, but never isolated. ' +
       'sagas/semantic-lock shows a countermeasure.',
     expects: { violation: 'No Dirty Read' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...crowded,
@@ -154,5 +161,6 @@ export const scenarios: readonly ScenarioDefinition[] = [
     teaches:
       'The reservation acts as an application-level lock. Customers wait longer, but none is refused unnecessarily.',
     options: { ...crowded.options, reserved: 'wait' },
+    swarm: NO_ADDED_FAULTS,
   },
 ];

@@ -28,6 +28,8 @@ const storm = {
   ],
   swarm: {
     families: ['crash', 'pause', 'partition', 'link', 'clock'],
+    // Each service is the only one of its kind, so its sagas wait until it returns.
+    permanent: false,
     late: true,
     powerCutsAfter: ['charged', 'reserved', 'refunded', 'confirmed'],
     options: true,

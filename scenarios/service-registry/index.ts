@@ -1,6 +1,7 @@
 import { serviceRegistry } from '../../protocols/service-registry/protocol.js';
 import type { SystemDefinition } from '../../harness/schema/scenario.js';
 import { discoverySystem } from '../shared/discovery-system.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /** The resolver does not cache, so every request shows the registry's current list. */
 const uncached = discoverySystem({ ttlMs: 0 });
@@ -43,6 +44,7 @@ const selfRegistration: SystemDefinition = {
     { at: '800ms', client: 'c4', request: 'lookup', args: { service: 'web' } },
   ],
   until: '1s',
+  swarm: NO_ADDED_FAULTS,
 };
 
 const stormy: SystemDefinition = {

@@ -5,6 +5,7 @@ import type { Experiment } from '../../harness/experiment/experiment.js';
 import { readLatency } from './experiments/read-latency.js';
 import type { SystemDefinition } from '../../harness/schema/scenario.js';
 import { bothAreServed, read, write } from '../caching/workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /** A router in front of the primary db-1 and two asynchronous replicas, which are behind by the given times. */
 function lagging(options: Partial<SessionRouter['options']>, lags: readonly [string, string]) {
@@ -51,6 +52,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
       'Asynchronous replicas do not give read-your-writes. With --set parts.router.options.reads=sticky, the post is ' +
       'still missing. With sticky-primary, token or primary, the user sees it.',
     expects: { violation: 'read-your-writes' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...lagging({ reads: 'sticky-primary', pinMs: 200 }, ['500ms', '500ms']),
@@ -61,6 +63,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
       'The user sees the post at first, and then it disappears. A fixed time gives read-your-writes only while the ' +
       'lag stays below it. session-router/version-token shows the fix.',
     expects: { violation: 'read-your-writes' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...lagging({}, ['500ms', '500ms']),
@@ -70,6 +73,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     teaches:
       'Each read waits 50 ms for its replica to reach the token, and then goes to the primary. With --bug ' +
       'drops-token-after-wait, it goes to the replica anyway.',
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...lagging({ reads: 'sticky' }, ['10ms', '600ms']),

@@ -3,6 +3,7 @@ import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { marksOnce } from '../shared/liveness-properties.js';
 import { oneTransaction } from '../two-phase-commit/parts.js';
 import { eachReply } from '../shared/reply-checks.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /** A single transaction, coordinated by n1, in which all nodes vote Yes. */
 const one = {
@@ -122,6 +123,7 @@ export const slowNetwork: ScenarioDefinition = {
     ],
   },
   expects: { violation: 'AC1 agreement' },
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const stormy: ScenarioDefinition = {

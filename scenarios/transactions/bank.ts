@@ -1,5 +1,6 @@
 import { transactions } from '../../protocols/transactions/protocol.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 type Asked = readonly [f: 'r' | 'add', account: string, value: number | null];
 
@@ -48,6 +49,7 @@ export const bank: ScenarioInput = {
     'two transfers start from the same balance, and money is permanently created or lost. With ' +
     '--bug snapshot-per-statement, an audit can count money twice while it is being transferred.',
   progress: '2s',
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const bankReadCommitted: ScenarioInput = {
@@ -58,4 +60,5 @@ export const bankReadCommitted: ScenarioInput = {
     'Every read returns committed data, but the total is still wrong because of lost updates (P4) and audits that ' +
     'see half of a transfer (A5A, read skew). Long read locks prevent both: --set options.level=repeatable-read.',
   expects: { violation: 'conservation' },
+  swarm: NO_ADDED_FAULTS,
 };

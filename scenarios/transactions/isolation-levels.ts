@@ -1,5 +1,6 @@
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { append, clientsOf, mixed, phantoms, read, skewed, write } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /** Reads take no locks, and one transaction in five rolls back. */
 const uncommitted = {
@@ -36,6 +37,7 @@ export const scenarios: readonly ScenarioInput[] = [
       'even if only short ones.',
     check: { isolation: 'read-committed' },
     expects: { violation: 'read-committed' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...committed,
@@ -55,6 +57,7 @@ export const scenarios: readonly ScenarioInput[] = [
     clients: clientsOf([[read('x'), read('x')], [append('x')]], { stop: '5s' }),
     check: { isolation: 'repeatable-read' },
     expects: { violation: 'repeatable-read' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...committed,
@@ -66,6 +69,7 @@ export const scenarios: readonly ScenarioInput[] = [
     clients: clientsOf([[read('x'), write('x')]], { stop: '5s' }),
     check: { isolation: 'snapshot-isolation' },
     expects: { violation: 'snapshot-isolation' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     name: 'transactions/repeatable-read',
@@ -95,6 +99,7 @@ export const scenarios: readonly ScenarioInput[] = [
     script: phantoms,
     check: { isolation: 'serializable' },
     expects: { violation: 'serializable' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...snapshots,
@@ -121,5 +126,6 @@ export const scenarios: readonly ScenarioInput[] = [
     clients: clientsOf(skewed, { stop: '5s' }),
     check: { isolation: 'serializable' },
     expects: { violation: 'serializable' },
+    swarm: NO_ADDED_FAULTS,
   },
 ];

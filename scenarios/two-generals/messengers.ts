@@ -1,5 +1,6 @@
 import { twoGenerals } from '../../protocols/two-generals/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /**
  * The scenario expects the generals to agree, although they cannot always do so. With three acknowledgements and 20%
@@ -18,6 +19,7 @@ export const lossyMessengers: ScenarioDefinition = {
   options: { messengers: 1, acknowledgements: 3 },
   network: { latency: { uniform: ['1ms', '10ms'] }, loss: 0.2 },
   until: '2s',
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const lastMessenger: ScenarioDefinition = {

@@ -1,5 +1,6 @@
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { coordinatorCrash, cutOffWhenDecided, oneTransaction } from './parts.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 const coordinatorCrashes: ScenarioInput = {
   name: 'two-phase-commit/coordinator-crash',
@@ -42,6 +43,7 @@ export const scenarios: readonly ScenarioInput[] = [
     clients: { count: 3, operations: [{ request: 'begin', args: {} }], stop: '4s' },
     properties: [{ name: 'nobody is blocked', property: 'always', holds: { not: { mark: 'blocked' } } }],
     progress: '1s',
+    swarm: NO_ADDED_FAULTS,
   },
   coordinatorCrashes,
   {
@@ -97,5 +99,6 @@ export const scenarios: readonly ScenarioInput[] = [
     },
     until: '6s',
     script: oneTransaction,
+    swarm: NO_ADDED_FAULTS,
   },
 ];

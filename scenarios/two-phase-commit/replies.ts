@@ -1,6 +1,7 @@
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import type { ScriptedRequest } from '../shared/scripted-workload.js';
 import { stormy } from './stormy.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 const check = { consistency: 'linearizable', model: 'write-once' } as const;
 
@@ -31,6 +32,7 @@ export const outcomes: ScenarioInput = {
   until: '1s',
   script: [...NODES.map(begin), ...NODES.flatMap(questionsTo)],
   check,
+  swarm: NO_ADDED_FAULTS,
 };
 
 const key = '$name';

@@ -5,6 +5,7 @@ import { resentBytesExperiment } from './experiments/resent-bytes.js';
 import type { SystemDefinition } from '../../harness/schema/scenario.js';
 import { read, write } from '../caching/workload.js';
 import { linearizableStore } from '../shared/key-value-workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 function files(options: Partial<Upload['options']>, devices = ['phone']): SystemDefinition['parts'] {
   return {
@@ -70,6 +71,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
       'the phone gets new URLs and continues with the rejected part.',
     parts: files({ ...slowUplink, urlExpiresMs: 500 }),
     expects: { violation: 'no upload fails' },
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...oneFile,

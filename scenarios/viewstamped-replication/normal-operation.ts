@@ -2,6 +2,7 @@ import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { happens, never, servedWithin } from '../shared/liveness-properties.js';
 import { read, write } from '../shared/scripted-workload.js';
 import { administer, cutOff, linearizableWithAdministration, fixedSchedule } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 const noViewChange = never('the view stays', { mark: 'started-view-change' });
 
@@ -84,6 +85,7 @@ export const scenarios: readonly ScenarioInput[] = [
       ...['c2', 'c3', 'c4'].map((node) => happens(`${node} is refused`, { event: 'fail', node }, '300ms')),
       ...servedWithin('150ms', 'c1', 'c5', 'c9'),
     ],
+    swarm: NO_ADDED_FAULTS,
   },
   {
     ...fixedSchedule,

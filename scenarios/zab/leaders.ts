@@ -2,6 +2,7 @@ import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, deliveryOrder, linearizableStore, mixedWorkload } from '../shared/key-value-workload.js';
 import { happens, servedWithin } from '../shared/liveness-properties.js';
 import { dataCentreConnections, fixedSchedule, read, write } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 export const happyPath: ScenarioInput = {
   name: 'zab/happy-path',
@@ -97,6 +98,7 @@ export const overloaded: ScenarioInput = {
   until: '800ms',
   script: [write('300ms', 'c1', 'n3', 1), write('310ms', 'c2', 'n3', 2), read('400ms', 'c3', 'n3')],
   properties: [...servedWithin('100ms', 'c1', 'c3'), happens('c2 is refused', { event: 'fail', node: 'c2' }, '400ms')],
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const minority: ScenarioInput = {

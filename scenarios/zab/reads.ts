@@ -2,6 +2,7 @@ import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { linearizableStore } from '../shared/key-value-workload.js';
 import { servedWithin } from '../shared/liveness-properties.js';
 import { fixedSchedule, read, write } from './workload.js';
+import { NO_ADDED_FAULTS } from '../shared/no-added-faults.js';
 
 /** Clients read from random nodes and write through the leader. */
 const readers = {
@@ -30,6 +31,7 @@ export const localReads: ScenarioInput = {
     'leader has committed it, when its COMMIT may still be in flight to the follower that serves the next read.',
   options: { reads: 'local' },
   expects: { violation: 'linearizable' },
+  swarm: NO_ADDED_FAULTS,
 };
 
 export const syncReads: ScenarioInput = {

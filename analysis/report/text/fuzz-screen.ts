@@ -71,7 +71,7 @@ export function fuzzScreen(campaign: Summary, terminal: Terminal, shown = 0, isF
   if (failed > shown || report.causes.length > shown) lines.push(...causeLines(report, terminal));
   if (isFull) lines.push(...strategyLines(report, terminal));
   lines.push(...problemLines(report, terminal));
-  if (warnings.length > 0 && !hasFailed) lines.push(...warningAdvice(report, terminal));
+  if (warnings.some(({ isQuestion }) => !isQuestion) && !hasFailed) lines.push(...warningAdvice(report, terminal));
   if (runs === 0) return lines.join('\n');
   // A finding in one pair of requests says nothing about the other pairs.
   const isSweep = report.matrix !== undefined;

@@ -70,7 +70,6 @@ programs: .
 maelstrom: unique-ids
 clients: { count: 4, target: random, operations: [{ request: generate, args: {} }] }
 until: 6s
-strict: true
 progress: 2s
 check: { model: unique-ids, consistency: linearizable }
 swarm: { families: [partition, pause] }

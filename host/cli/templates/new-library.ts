@@ -204,7 +204,7 @@ export function libraryScenario(name: string, program: string): string {
 summary: A key-value store on a Raft library.
 programs: ${program}
 library: true
-consensus: strict
+consensus: true
 requests: [read, write]
 nodes: 3
 until: 6s

@@ -10,7 +10,7 @@ export function newPostgresFiles(name: string): Readonly<Record<string, string>>
     'server.js': example('lost-update/server.js'),
     'client.js': example('lost-update/client.js'),
     'schema.sql': example('lost-update/schema.sql'),
-    'scenario.yaml': example('lost-update/scenario.yaml').replace(/^name: .*/, `name: ${name}`) + 'strict: true\n',
+    'scenario.yaml': example('lost-update/scenario.yaml').replace(/^name: .*/, `name: ${name}`),
     'package.json': example('package.json'),
     'README.md': readmeFile(name),
   };

@@ -44,7 +44,6 @@ programs: ./server.js
 client: ./client.js
 clients: { count: 2, operations: [{ request: add, args: { value: 1 } }, { request: read, args: {} }] }
 until: 2s
-strict: true
 check: { model: counter, consistency: linearizable }
 swarm: { families: [link, pause] }
 `;

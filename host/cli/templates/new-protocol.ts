@@ -94,7 +94,6 @@ export const scenario = defineScenario({
   summary: 'No write is lost when the keeper restarts and the network drops messages.',
   nodes: 3,
   until: '10s',
-  strict: true,
   network: { latency: { uniform: ['1ms', '10ms'] }, loss: 0.01 },
   clients: { count: 3, operations: [{ request: 'read' }, { request: 'write' }], target: 'random', stop: '9s' },
   faults: [{ do: 'crash', target: 'n1', at: '3s', for: '500ms' }],

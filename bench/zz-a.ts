@@ -1,3 +1,4 @@
+// @ts-nocheck
 import { scenarioNamed } from '../scenarios/index.js';
 import { runScenario } from '../harness/index.js';
 const r = runScenario(scenarioNamed('three-phase-commit/stormy-replies'), { seed: '1' });

@@ -12,6 +12,7 @@ import {
 } from '../../harness/reach/gaps.js';
 import type { Reach } from '../../harness/reach/reach.js';
 import { NOT_IN_SCRIPT, NOT_TRIED } from '../../harness/fields/finding-kinds.js';
+import { isToDo } from '../../harness/check/to-do.js';
 
 interface RankedEntry extends Gap {
   /** True if the reason ends with advice, unless the scenario is built in. */
@@ -112,7 +113,7 @@ export function withUntriedCounted(notChecked: readonly NotChecked[]): NotChecke
 /** True for an entry which shows that a part of the test itself did not take place. */
 function isSkippedPart(entry: NotChecked, subject: GapSubject): boolean {
   const isSkipped = [NOT_TRIED, NOT_IN_SCRIPT].includes(entry.reason) || entry.check === 'known causes';
-  return isSkipped || isRequestCoverage(entry) || isUntestedAim(entry, subject);
+  return isSkipped || isToDo(entry) || isRequestCoverage(entry) || isUntestedAim(entry, subject);
 }
 
 /** Removes a remedy that would need an edit of a built-in scenario. */

@@ -4,7 +4,7 @@ import type { Scenario } from '../schema/scenario.js';
 export const AS_WRITTEN = 'as-written';
 
 /** True if a campaign adds faults to the scenario. */
-export function addsFaults({ swarm }: Pick<Scenario, 'swarm'>): boolean {
+export function addsFaults({ swarm }: { readonly swarm?: Scenario['swarm'] }): boolean {
   if (swarm === undefined) return false;
   const named = [swarm.strategies ?? []].flat();
   return named.length === 0 || named.some((name) => name !== AS_WRITTEN);

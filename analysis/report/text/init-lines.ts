@@ -88,12 +88,12 @@ function headline({ obstacles, recording, tests, cluster, toDo }: InitReport, { 
     const nodes = `all ${cluster.nodes.length} nodes start in the simulator`;
     return cluster.toDo.length === 0
       ? `${paint('green', '✓')} ${nodes}`
-      : `${paint('yellow', '!')} ${nodes}, but the scenario is not complete`;
+      : `${paint('green', '✓')} ${nodes}, but the scenario is not complete`;
   }
   const started = 'the application starts in the simulator';
-  if (toDo !== undefined) return `${paint('yellow', '!')} ${started}, but the scenario is not complete`;
+  if (toDo !== undefined) return `${paint('green', '✓')} ${started}, but the scenario is not complete`;
   if (recording?.lostSessions === undefined) return `${paint('green', '✓')} ${started}`;
-  return `${paint('yellow', '!')} ${started}, but refuses the login of ${many(recording.lostSessions.length, 'request')}`;
+  return `${started}, but refuses the login of ${many(recording.lostSessions.length, 'request')}`;
 }
 
 function recordingLines(

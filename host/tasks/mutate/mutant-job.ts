@@ -5,6 +5,7 @@ import { loadMutants, type Mutable } from './load-mutants.js';
 import type { MutantList } from '../../../analysis/search/mutate/mutant.js';
 import { NONE } from '../../../analysis/search/mutate/switches.js';
 import { attempt, exerciseInFull, type TrialOutcome } from '../../../analysis/search/mutate/trial.js';
+import { addsFaults } from '../../../harness/swarm/adds-faults.js';
 
 type TrialsJob = Extract<Job, { kind: 'trials' }>;
 
@@ -20,7 +21,7 @@ export async function mutableOf(targets: readonly string[]): Promise<Mutable> {
 export function listOf({ scenarios, mutants }: Mutable): MutantList {
   const named = scenarios.map(({ file, name, swarm }) => ({
     name: file ?? name,
-    usesAllSeeds: file !== undefined || swarm !== undefined,
+    usesAllSeeds: file !== undefined || addsFaults({ swarm }),
   }));
   return { scenarios: named, mutants };
 }

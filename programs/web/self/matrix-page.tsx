@@ -21,7 +21,7 @@ type Statuses = Readonly<Record<CellRun['status'], readonly [mark: string, meani
 
 const STATUSES: Statuses = {
   violation: ['✗', 'a violation'],
-  warning: ['!', 'a warning'],
+  warning: ['~', 'a warning'],
   undecided: ['?', 'undecided'],
   accepted: ['≈', 'accepted by the scenario'],
   ok: ['✓', 'equal to a serial order'],

@@ -4,7 +4,7 @@ import { operationsOf, type Operation } from '../history/operation.js';
 import { counts, identityOfState, type AnyModel } from '../models/model.js';
 import { withOnly, type Claimed } from '../models/omittable.js';
 import { after, foreseen, legalLength, nextSteps, stepsOf, stepwise, TOO_LARGE } from '../models/steps.js';
-import { sameValue } from '../values.js';
+import { canonical, sameValue } from '../values.js';
 import type { Flaw, KeyVerdict, LinearizabilityResult } from './verdict.js';
 import { partsOf } from './parts.js';
 
@@ -51,10 +51,7 @@ export function partFault(model: AnyModel, own: readonly Operation[], { evidence
       for (const one of nextSteps(model, left))
         for (const next of after(rules, state, one).filter(mayBe)) {
           const rest = left.filter((other) => other !== one);
-          reached.set(`${rest.map(({ id }) => id).join()} ${identityOfState(rules, next)}`, {
-            left: rest,
-            state: next,
-          });
+          reached.set(canonical([rest.map(({ id }) => id), identityOfState(rules, next)]), { left: rest, state: next });
         }
     if (reached.size > most) return TOO_LARGE;
     places = [...reached.values()];

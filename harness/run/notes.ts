@@ -3,20 +3,20 @@ import type { RunResult } from '../../engine/index.js';
 import { KILLED_MARK } from '../../engine/nodes/signals.js';
 import { formatDuration } from '../../engine/time.js';
 import { neverInjected, whyIdle } from '../check/written-faults.js';
-import type { Scenario } from '../schema/scenario.js';
 
 /**
  * Returns the notes to print with a run's verdict: parts of the plan that had no effect, and unhandled messages.
  *
- * @param scenario the faults that its author wrote are listed as not checked instead. Added faults share one note.
+ * @param faultCount the number of faults, at the start of the plan, that the scenario declares. The others, such as the
+ *   fuzzer's, share one note.
+ * @param areListed true if the report lists the declared faults as not checked instead
  */
-export function notesOf(result: RunResult, { faults = [], plan }: Scenario): string[] {
+export function notesOf(result: RunResult, faultCount = Infinity, areListed = false): string[] {
   const notes = unusedChoiceNotes(result);
-  const faultCount = faults.length;
   const idleFaults = neverInjected(result);
   const added = idleFaults.filter(({ number }) => number >= faultCount).length;
   for (const idle of idleFaults)
-    if (idle.number < faultCount ? plan !== undefined : added === 1)
+    if (idle.number < faultCount ? !areListed : added === 1)
       notes.push(`fault ${idle.number + 1} (${idle.fault.do}) was never injected: ${whyIdle(idle, result)}`);
   if (added > 1) notes.push(`${added} of the added faults were never injected`);
   notes.push(...unsentOperationNotes(result));

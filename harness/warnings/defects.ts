@@ -12,6 +12,7 @@ import type { Scenario } from '../schema/scenario.js';
 import { asViolation, STUCK, warningKindOf, type Warning, type WarningKind } from '../wording/warning.js';
 import type { Findings } from './find-warnings.js';
 import { EXEMPTION_ADVICE, warningOf } from './liveness-report.js';
+import { beforeFinalReads } from '../description/final-reads.js';
 
 /** The kinds of warning that can be defects, if the continuation leaves no doubt. */
 const ENDLESS: readonly (WarningKind | undefined)[] = ['stall', 'hang', 'chatter'];
@@ -34,7 +35,7 @@ export function findDefects(
   { subjects }: Liveness,
   findings: Findings | undefined,
 ): Violation[] {
-  const stuck = isExplainedByOwnFault(run) ? [] : subjects.filter(isNeverServed).map(stuckViolation);
+  const stuck = subjects.filter((subject) => isNeverServed(subject, run)).map(stuckViolation);
   const unanswered = findings === undefined || findings.outstanding.hasActiveFault ? [] : waitsIn(warnings, findings);
   const chatter = warnings.filter(({ kind }) => kind === 'chatter').map(asViolation);
   // A hang has a source line, and so says more, unless the scenario has asked for `progress` by name.
@@ -42,14 +43,22 @@ export function findDefects(
   return ofService.find(({ length }) => length > 0) ?? chatter;
 }
 
-/** Only `progress` claims service under a lasting fault that the scenario has written. */
+/** Only `progress` claims service within the clients' timeout, or under a lasting fault that the scenario has written. */
+function isNeverServed({ answer, stall }: SubjectResult, run: JudgedRun): boolean {
+  if (answer !== 'stuck' && answer !== 'blocking') return false;
+  if (answer === 'stuck' && run.scenario.progress !== undefined) return true;
+  return !(stall.request !== undefined && answersTooLate(run)) && !isExplainedByOwnFault(run);
+}
+
+/** True if the nodes still reply, but only after the clients have given up. */
+function answersTooLate({ result }: JudgedRun): boolean {
+  const { recovery, quietSince, virtualTime } = beforeFinalReads(result);
+  return recovery?.lateReplies?.some((time) => time > (quietSince + virtualTime) / 2) === true;
+}
+
 function isExplainedByOwnFault({ scenario, result }: JudgedRun): boolean {
   if (scenario.progress !== undefined || scenario.plan !== undefined) return false;
   return descriptionOf(scenario).timeline.hasLastingFault && lastingFaultsOf(result).length > 0;
-}
-
-function isNeverServed({ answer }: SubjectResult): boolean {
-  return answer === 'stuck' || answer === 'blocking';
 }
 
 function stuckViolation(result: SubjectResult): Violation {

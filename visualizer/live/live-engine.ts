@@ -403,7 +403,7 @@ export class LiveEngine {
       ...recordNarration(checked),
       ...parts,
       ...reproduceLine(checked, settings),
-      notes: [...planNotes(checked), ...notesOf(checked.result, checked.scenario)],
+      notes: [...planNotes(checked), ...notesOf(checked.result)],
     };
   }
 }

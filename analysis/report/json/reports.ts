@@ -392,6 +392,7 @@ const verifyReportShape = z.object({
   undecided: z.string().optional().describe('The reason why the runs cover no request'),
   notChecked: z.string().optional().describe('The reason why state outside the nodes was not looked for'),
   difference: z.string().nullable().describe('The handler that violated a rule, or the first event that differs'),
+  violation: z.string().optional().describe('The invariant that the runs violate, unless the scenario expects that'),
 });
 
 export const verifyShape = z.object({

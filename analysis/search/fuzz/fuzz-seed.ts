@@ -2,7 +2,7 @@ import { definedFields, getOrInsert } from '../../../base/maps.js';
 import { extended } from '../../../base/objects.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
-import type { Scenario } from '../../../harness/index.js';
+import type { Scenario, ScenarioRun } from '../../../harness/index.js';
 import { judgePlan } from '../../../harness/judge/judge-plan.js';
 import { PROBE_SEED } from '../../../harness/judge/sole-server.js';
 import { ReachRecord } from '../../../harness/reach/reach-record.js';
@@ -21,7 +21,13 @@ import { HandlerCoverage } from './missed.js';
 import { omittedSearch } from './omitted-search.js';
 import { canCheckOnline, runPlan, type PlanOptions } from './run-plan.js';
 import { probesOf, runnerOf, searchSeed, type FuzzOptions } from './search-seed.js';
-import { outcomeOfAttempt, outcomeOfConclusion, withSeenWarning, type SeedOutcome } from './seed-outcome.js';
+import {
+  outcomeOfAttempt,
+  outcomeOfConclusion,
+  withQuestions,
+  withSeenWarning,
+  type SeedOutcome,
+} from './seed-outcome.js';
 import { withSkippedFinalChecks } from './skipped-final-checks.js';
 import { addsFaults } from '../../../harness/swarm/adds-faults.js';
 import { phases } from '../strategies/strategies.js';
@@ -107,7 +113,14 @@ function outcomeOfSeed(scenario: Scenario, seed: string, given: FuzzOptions, rea
   const online = canCheckOnline(scenario, given.bug);
   const searchesOnline = online && nodeKindOf(scenario.protocol).isCostly === true;
   const options = { ...given, host: notes.host };
-  const [strategy, found] = searchSeed(scenario, seed, extended(options, { reach, seen }), searchesOnline, given.host);
+  const asking: ScenarioRun[] = [];
+  const [strategy, found] = searchSeed(
+    scenario,
+    seed,
+    extended(options, { reach, seen, asking }),
+    searchesOnline,
+    given.host,
+  );
   const direct: PlanOptions = extended(options, { seed, online, executionMode: 'direct' });
   const probes = probesOf(scenario, definedFields(given, ['bug', 'host']), seen);
   const runner = runnerOf(probes, (plan) => runPlan(scenario, plan, { ...direct, ...PURPOSE.verdict, seen }));
@@ -131,7 +144,7 @@ function outcomeOfSeed(scenario: Scenario, seed: string, given: FuzzOptions, rea
   const isOfProbe = judged.run?.seed === PROBE_SEED && seed !== PROBE_SEED;
   const origin = { seed, strategy: isOfProbe ? PROFILING_RUN : strategy.name };
   const marked = withReproFields(outcome, { ...(hasRecovery && { fuzzed: true }), ...(isOfProbe && { origin }) });
-  return withSeenWarning(extended(marked, origin), seen, settings);
+  return withSeenWarning(withQuestions(extended(marked, origin), asking, settings), seen, settings);
 }
 
 function withReproFields(outcome: SeedOutcome, fields: Pick<Repro, 'fuzzed' | 'origin'>): SeedOutcome {

@@ -86,11 +86,18 @@ export function probesOf(
   return { scenario, bug: options.bug, seen, probe };
 }
 
+type SearchOptions = FuzzOptions &
+  Pick<SearchContext, 'host' | 'reach' | 'seen'> &
+  Pick<LastingSymptoms, 'isSample'> & {
+    /** Receives each run that has a question, whichever run the strategy returns. */
+    readonly asking?: ScenarioRun[];
+  };
+
 /** Runs the seed's strategy and, if that passes, the follow-ups. */
 export function searchSeed(
   scenario: Scenario,
   seed: string,
-  options: FuzzOptions & Pick<SearchContext, 'host' | 'reach' | 'seen'> & Pick<LastingSymptoms, 'isSample'>,
+  options: SearchOptions,
   online: boolean,
   probeHost: HostServices | undefined,
 ): readonly [Strategy, Attempt | Conclusion] {
@@ -127,7 +134,9 @@ export function searchSeed(
     (reach: ReachRecord | null): SearchContext['judge'] =>
     (plan, purpose = {}) => {
       const run = execute(purpose, reach);
-      return purpose.liveness === false ? { plan, run: run(plan) } : judgePlan(plan, runnerOf(probes, run));
+      const attempt = purpose.liveness === false ? { plan, run: run(plan) } : judgePlan(plan, runnerOf(probes, run));
+      if (attempt.run.warnings.some(({ isQuestion }) => isQuestion)) options.asking?.push(attempt.run);
+      return attempt;
     };
   const context: SearchContext = {
     seed,

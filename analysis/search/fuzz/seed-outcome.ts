@@ -128,6 +128,14 @@ function undecidedGaps({ scenario, result, undecided: reason }: Attempt['run']):
   return [{ check: 'the undecided runs, which strict does not allow', reason, isRequired: true }];
 }
 
+/** Adds the question of a run that does not represent its seed, unless the seed has failed or already has one. */
+export function withQuestions(outcome: SeedOutcome, [run]: readonly ScenarioRun[], settings: Settings): SeedOutcome {
+  const { verdict, warnings = [] } = outcome;
+  if (run === undefined || verdict !== 'ok' || warnings.some(({ isQuestion }) => isQuestion)) return outcome;
+  const questions = warningsOfSeed(run, settings).warnings?.filter(({ isQuestion }) => isQuestion) ?? [];
+  return { ...outcome, warnings: [...questions, ...warnings] };
+}
+
 /** Adds the first violation that counts as a warning to the outcome of a seed that has passed. */
 export function withSeenWarning(outcome: SeedOutcome, seen: readonly SeenViolation[], settings: Settings): SeedOutcome {
   const question = seen.find(({ ifRecurring }) => ifRecurring === 'question');

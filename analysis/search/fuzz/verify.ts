@@ -50,6 +50,8 @@ export interface VerifyResult {
    * sending non-plain data.
    */
   readonly findings: readonly Violation[];
+  /** The first violation of an invariant, unless the scenario expects it. */
+  readonly violation?: Violation;
   /** The reason why the set-up phase failed, in which case the runs cover no request. */
   readonly setupFailure?: string;
 }
@@ -91,7 +93,17 @@ export function verifyScenario(
   const findings = violations.filter(({ property }) => RULES.has(property));
   // Nothing else stops these runs, because they have no observer.
   const hasSetupFailed = ending === 'stopped' && scenario.clients?.setup !== undefined;
-  return { digest, events, difference, findings, ...(hasSetupFailed && { setupFailure: endingMessage! }) };
+  const { expects } = scenario;
+  const isExpected = typeof expects === 'object' && violations.some(({ property }) => property === expects.violation);
+  const violation = isExpected ? undefined : violations.find((found) => !findings.includes(found));
+  return {
+    digest,
+    events,
+    difference,
+    findings,
+    ...(violation && { violation }),
+    ...(hasSetupFailed && { setupFailure: endingMessage! }),
+  };
 }
 
 /**

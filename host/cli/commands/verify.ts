@@ -58,14 +58,16 @@ Examples:
       if (flags.json === true)
         terminal.out(JSON.stringify({ scenario: target, runs: reports.length, differences: bad, reports }, null, 2));
       else for (const report of legibleReport(reports)) terminal.out(verifyLine(report, target, terminal));
-      done(bad.length > 0 ? EXIT.violation : reports.some(({ undecided }) => undecided) ? EXIT.undecided : EXIT.ok);
+      const hasFailed = bad.length > 0 || reports.some(({ violation }) => violation !== undefined);
+      done(hasFailed ? EXIT.violation : reports.some(({ undecided }) => undecided) ? EXIT.undecided : EXIT.ok);
     });
 }
 
 function verifyLine(report: VerifyReport, target: string, { paint }: CommandContext['terminal']): string {
-  const { seed, digest, events, same, difference, undecided, notChecked } = report;
+  const { seed, digest, events, same, difference, violation, undecided, notChecked } = report;
   const about = `${paint('bold', legible(target))}   seed ${seed}`;
   if (!same) return `${paint('red', '✗')} ${about}   ${difference}`;
+  if (violation !== undefined) return `${paint('red', '✗')} ${about}   identical in all three runs, but ${violation}`;
   if (undecided !== undefined) return `${paint('magenta', '?')} ${about}   undecided: ${undecided}`;
   const gap = notChecked === undefined ? '' : `\n  not checked: state outside the nodes, because ${notChecked}`;
   return `${paint('green', '✓')} ${about}   ${events} events, digest ${digest}, identical in all three runs${gap}`;

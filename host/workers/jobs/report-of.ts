@@ -23,6 +23,7 @@ import { relatedSteps } from '../../../analysis/diagnosis/explain/programs/relev
 import { evidenceDrawing } from './evidence-drawing.js';
 import { silently } from './execution-mode-note.js';
 import { writeOutputs, type Outputs } from './run-outputs.js';
+import { isWritten } from '../../../harness/check/written-faults.js';
 
 /** Writes a run's output files and builds its report. The page of a failure runs it again, so programs need a macrotask. */
 export function reportOf(
@@ -101,7 +102,7 @@ function notesReport(run: ScenarioRun, ofCommand: readonly string[]): Pick<RunRe
     ...planNotes(run, ofFuzzer),
     ...ofTheorem,
     ...tornElementNotes(run),
-    ...notesOf(run.result, run.scenario),
+    ...notesOf(run.result, run.scenario.faults?.length ?? 0, run.coverage.some(isWritten)),
   ];
   const settingNotes = [...ofFuzzer, ...ofTheorem];
   return { notes, ...(settingNotes.length > 0 && { settingNotes }) };

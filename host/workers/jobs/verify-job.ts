@@ -39,7 +39,7 @@ export async function executeVerify(
   // Locating a frame reads the working directory, which is not possible while `process` is disabled.
   const { locate: _, ...services } = host;
   const options = { host: services, ...(job.bug === undefined ? {} : { bug: job.bug }) };
-  const { digest, events, difference, findings, setupFailure } = await inMacrotask(() =>
+  const { digest, events, difference, findings, violation, setupFailure } = await inMacrotask(() =>
     verifyScenario(scenario, job.seed, withPoisonedGlobals, options),
   );
   const finding = findings[0];
@@ -50,6 +50,7 @@ export async function executeVerify(
     events,
     same: difference === null && finding === undefined,
     ...(finding === undefined ? {} : { rule: finding.property }),
+    ...(violation && { violation: `${violation.property} is violated: ${violation.message}` }),
     ...(setupFailure === undefined ? {} : { undecided: setupFailure }),
     difference: finding === undefined ? describeDifference(difference) : describeFinding(finding),
   };

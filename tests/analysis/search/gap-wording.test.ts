@@ -111,7 +111,11 @@ describe("the reason why a user's check was not performed", () => {
 it('a stall says that the fuzzer has added clients', () => {
   const scenario = scenarioOf([{ request: 'hang' }], { until: '3s' }, { timeout: '100ms' });
   const messageWith = (opening: object): string | undefined => {
-    const run = runScenario(scenario, { seed: '1', clients: { opening: { until: 50_000, ...opening } } });
+    const run = runScenario(scenario, {
+      seed: '1',
+      failsIfStuck: false,
+      clients: { opening: { until: 50_000, ...opening } },
+    });
     return warningsOfSeed(run, {}).warnings?.find(({ kind }) => kind === 'stall')?.message;
   };
   expect(messageWith({ extraClients: 4 })).toMatch(/; until 50 ms, the fuzzer added 4 clients to the scenario's 1$/);

@@ -5,6 +5,9 @@ import { scenarioOf } from '../../programs/programs.js';
 
 const FIRST_SHORTENED_SEED = 13;
 
+/** A hang fails a seed at once, unless its request may wait. */
+const LONG_POLL = { allowStuck: [{ request: 'get' }] };
+
 /** The request that is open during the pause waits for this many ticks of one second. */
 function waitingFor(ticks: number, more = {}) {
   const main = `let calls = 0, ticks = 0, wake;
@@ -12,7 +15,10 @@ setInterval(() => ++ticks === ${ticks} && wake(), 1000);
 splitbrain.serve({ get: () => (++calls === 1 ? new Promise((resolve) => (wake = resolve)) : null) });`;
   const clients = { count: 2, think: '200ms', operations: [{ request: 'get', args: {} }] };
   const faults = [{ do: 'pause', target: 'n1', at: '1ms', for: '1500ms' }] as const;
-  return scenarioOf({ 'main.js': main }, { define: { requests: ['get'] }, until: '4s', clients, faults, ...more });
+  return scenarioOf(
+    { 'main.js': main },
+    { define: { requests: ['get'] }, until: '4s', clients, faults, ...LONG_POLL, ...more },
+  );
 }
 
 const outcome = (scenario, seed: number) => inMacrotask(() => fuzzSeed(scenario, `${seed}`, { settings: {} }));
@@ -39,7 +45,10 @@ function withFiveWaits(late: number) {
 setInterval(() => ++ticks === 60 && waiters.slice(0, ${late}).forEach((wake) => wake()), 1000);
 splitbrain.serve({ get: () => (waiters.length < 5 ? new Promise((resolve) => waiters.push(resolve)) : null) });`;
   const clients = { count: 5, think: '200ms', operations: [{ request: 'get', args: {} }] };
-  return scenarioOf({ 'main.js': main }, { define: { requests: ['get'] }, until: '4s', clients });
+  return scenarioOf(
+    { 'main.js': main },
+    { define: { requests: ['get'] }, until: '4s', clients, ...LONG_POLL, swarm: { strategies: 'as-written' } },
+  );
 }
 
 test('five calls that hang in one sample are enough for the shortcut, which keeps the warning', async () => {

@@ -14,6 +14,7 @@ import { strategyOf } from '../../../analysis/search/strategies/portfolio.js';
 import { Workplace } from '../../host/cli/workplace.js';
 import { scenarioOf } from '../../programs/programs.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
+import { genericWithSwarm } from './generic-with-swarm.js';
 
 const place = new Workplace();
 afterAll(() => place.remove());
@@ -39,7 +40,7 @@ describe('the portfolio', () => {
   });
 
   it.each(['outlast', 'pressure'])('counts the repetitions of %s towards faultsMax', (strategies) => {
-    const scenario = genericScenario('paxos', { strategies, families: ['crash'], faultsMax: 1 })!;
+    const scenario = genericWithSwarm('paxos', { strategies, families: ['crash'], faultsMax: 1 });
     const crashes = seeds(12).map((seed) => fuzzSeed(scenario, seed, { settings }).faults.swarm.crash?.struck ?? 0);
     expect(Math.max(...crashes)).toBe(1);
   });
@@ -57,13 +58,13 @@ describe('the portfolio', () => {
   });
 
   it('refuses an unknown name', () => {
-    expect(() => strategyOf(genericScenario('raft', { strategies: 'swep' })!, '1')).toThrow('no strategy "swep"');
+    expect(() => strategyOf(genericWithSwarm('raft', { strategies: 'swep' }), '1')).toThrow('no strategy "swep"');
   });
 
   it.each(['sweep', 'repeat', 'outlast', 'pressure'])(
     'has %s, which obeys the swarm and ignores other seeds',
     (name) => {
-      const create = () => genericScenario('paxos', { strategies: name, families: ['link'], faultsMax: 1 })!;
+      const create = () => genericWithSwarm('paxos', { strategies: name, families: ['link'], faultsMax: 1 });
       const scenario = create();
       const onRun = ({ seed, faults = [] }) =>
         void (seed !== 'probe' && expect(faults.map(familyOf)).toEqual(['link']));

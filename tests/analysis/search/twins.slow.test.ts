@@ -10,6 +10,7 @@ import { makeRepro, writtenOut } from '../../../analysis/diagnosis/index.js';
 import { fuzzSeed, type SeedOutcome } from '../../../analysis/search/index.js';
 import { twins } from '../../../analysis/search/strategies/twins/twins.js';
 import { SOAK } from '../../checkers/soak.js';
+import { genericWithSwarm } from './generic-with-swarm.js';
 
 const named = (name: string): Scenario => scenarioNamed(name) as Scenario;
 
@@ -24,7 +25,7 @@ function firstFailure(scenario: Scenario, seeds: number, bug?: string): SeedOutc
 describe('fuzzing with twins', () => {
   it('breaks PBFT with f + 1 Byzantine replicas, but not with f', () => {
     expect(firstFailure(genericScenario('pbft')!, 8 * SOAK)).toBeUndefined();
-    expect(firstFailure(genericScenario('pbft', { byzantine: 2 })!, 30)?.strategy).toBe('twins');
+    expect(firstFailure(genericWithSwarm('pbft', { byzantine: 2 }), 30)?.strategy).toBe('twins');
   });
 
   it.each(Object.entries(pbft.bugs))("finds PBFT's %s by default", (bug, { property }) => {
@@ -32,7 +33,7 @@ describe('fuzzing with twins', () => {
   });
 
   it("breaks Raft's linearizability with one", () => {
-    const raft = genericScenario('raft', { families: ['byzantine', 'partition'], strategies: 'twins' })!;
+    const raft = genericWithSwarm('raft', { families: ['byzantine', 'partition'], strategies: 'twins' });
     const unguarded = { ...raft, protocol: { ...raft.protocol, invariants: [] } };
     expect(firstFailure(unguarded, 100)?.property).toBe('linearizable');
   });
@@ -53,7 +54,7 @@ describe('fuzzing with twins', () => {
     [{ strategies: 'dense' }, true],
     [{ strategies: 'twins' }, false],
   ])('says whether the swarm %j leaves out Byzantine nodes', (swarm, isListed) => {
-    const { checks } = fuzzSeed(genericScenario('pbft', swarm)!, '1', { settings: {} });
+    const { checks } = fuzzSeed(genericWithSwarm('pbft', swarm), '1', { settings: {} });
     expect(checks!.some(({ check }) => check === 'Byzantine nodes')).toBe(isListed);
   });
 

@@ -2,16 +2,17 @@ import { expect, it } from 'vitest';
 import { ms, Simulation, type FaultNote, type SimulationConfig, type TraceEvent } from '../../../engine/index.js';
 import { faultNoteOf } from '../../../engine/faults/fault-note.js';
 import { gossip } from '../gossip.js';
+import { withFaultAction } from '../../../engine/trace/old-fault-sentences.js';
 
 function faultEvents(config: Partial<SimulationConfig>): TraceEvent[] {
   const base = { protocol: gossip, nodes: 3, seed: '1', until: ms(5), trace: 'events' } as const;
   return [...new Simulation({ ...base, ...config }).run().trace!.events(['fault'])];
 }
 
-/** Returns the event as an earlier release wrote it. */
+/** Returns the event as an earlier release wrote it, and as it is then loaded. */
 function withSentenceOnly(event: TraceEvent): TraceEvent {
   const { action: _, manual: __, manualKind: ___, ...body } = event.body as unknown as FaultNote;
-  return { ...event, body };
+  return withFaultAction({ ...event, body });
 }
 
 const pair = ['n1', 'n2'];

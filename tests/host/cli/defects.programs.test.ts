@@ -2,6 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { areFewUndecided } from '../../../analysis/search/fuzz/check-tally.js';
+import { withSettings } from '../../../harness/index.js';
+import { loadScenario } from '../../../host/api/node.js';
+import { expectNoFailure } from '../../../host/api/testing.js';
 import { Workplace } from './workplace.js';
 
 const place = new Workplace();
@@ -37,7 +40,7 @@ const invariants = [{ name: 'Natural', says: 'No count is negative.', memory: ()
 const protocol = defineProtocol({ name: '${name}', options: { bug: false }, durable: () => ({ count: 0 }), invariants, ${handlers} });
 const clients = { count: 1, operations: [{ request: 'get', args: {} }] };
 export const scenario = defineScenario({ name: '${name}', summary: 'Counts.', protocol, nodes: 2, until: '3s', clients,
-  swarm: { families: ['pause'] }, ${fields} });`,
+  swarm: { families: ['pause'], permanent: false }, ${fields} });`,
   );
   return `${name}.js`;
 }
@@ -45,6 +48,11 @@ export const scenario = defineScenario({ name: '${name}', summary: 'Counts.', pr
 const counting = (answer: string): string =>
   `let count = 0;
 const serve = () => http.createServer((_, response) => response.end(String(${answer}))).listen(3000);`;
+
+const NEGATIVE = writeHandlers(
+  'negative',
+  `onRequest: { get: (node, { ref }) => node.reply(ref, (node.durable.count += node.options.bug ? -1 : 1)) }`,
+);
 
 const DEFECTS = [
   {
@@ -75,26 +83,116 @@ if (cluster.isPrimary) cluster.on('exit', () => cluster.fork()).fork(); else ser
       onRequest: { get(node, { ref }) { if (node.durable.count !== 3) node.reply(ref, ++node.durable.count); } }`,
     ),
   },
+  {
+    property: 'strict/hang',
+    bug: 'env.BUG=1',
+    file: writePrograms(
+      'hang',
+      `let count = 0;
+http.createServer(async (_, response) => {
+  if (process.env.BUG && ++count === 3) await new Promise(() => {});
+  response.end('1');
+}).listen(3000);`,
+    ),
+  },
+  {
+    property: 'progress/stuck',
+    bug: 'options.bug=true',
+    file: writeHandlers(
+      'stuck',
+      `onRequest: { get(node, { ref }) { if (!node.options.bug || node.durable.count < 3) node.reply(ref, ++node.durable.count); } }`,
+      `nodes: 1, until: '5s', clients: { ...clients, timeout: '100ms' }`,
+    ),
+  },
+  {
+    property: 'strict/stall',
+    bug: 'options.bug=true',
+    file: writeHandlers(
+      'dead-node',
+      `onRequest: { get(node, { ref }) {
+        if (!node.options.bug || node.id !== 'n3' || node.durable.count < 2) node.reply(ref, ++node.durable.count); } }`,
+      `nodes: 3, clients: { ...clients, target: 'random', timeout: '100ms' }`,
+    ),
+  },
+  {
+    property: 'strict/chatter',
+    bug: 'options.bug=true',
+    file: writeHandlers(
+      'chatter',
+      `onRequest: { get(node, { ref }) { node.broadcast({ type: 'Note' }); node.reply(ref, ++node.durable.count); } },
+      onMessage: { Note(node, _, from) { if (node.options.bug) node.send(from, { type: 'Note' }); } }`,
+      `clients: { ...clients, operationsMax: 1 }`,
+    ),
+  },
+  { property: 'Natural', bug: 'options.bug=true', file: NEGATIVE },
 ];
 
-describe.each(DEFECTS)('without strict, the defect $property', ({ property, bug, file }) => {
-  const run = (command: string) => place.run(command.split(' '));
+const run = (command: string) => place.run(command.split(' '));
 
+async function testOutcome(file: string, settings: string): Promise<string> {
+  const loaded = await loadScenario(join(place.folder, file));
+  const scenario = withSettings(loaded, Object.fromEntries(settings === '' ? [] : [settings.split('=')]));
+  return expectNoFailure(scenario, { seeds: 3 }).then(
+    () => '✓',
+    ({ message }) => /[✗?]/.exec(message)?.[0] ?? message,
+  );
+}
+
+describe.each(DEFECTS)('without strict, the defect $property', ({ property, bug, file }) => {
   it('fails run, and its repro fails replay', async () => {
     const { status, stdout } = await run(`run ${file} --set ${bug} --json`);
-    expect([status, JSON.parse(stdout).violations[0].property]).toEqual([1, property]);
+    expect([status, JSON.parse(stdout).violations[0]?.property]).toEqual([1, property]);
     expect((await run('replay .splitbrain/last-run.json')).status).toBe(1);
+    expect((await run(`run ${file} --set ${bug} --seeds 2`)).status).toBe(1);
   });
 
-  it('fails fuzz, also in its JUnit report', async () => {
-    const { status, stdout } = await run(`fuzz ${file} --set ${bug} --runs 3 --junit report.xml --json`);
-    expect([status, JSON.parse(stdout).failures[0].property]).toEqual([1, property]);
+  it('fails fuzz, also in its JUnit report and when it is merged', async () => {
+    const { status, stdout } = await run(`fuzz ${file} --set ${bug} --runs 3 --no-shrink --junit report.xml --json`);
+    const { failures, campaign } = JSON.parse(stdout);
+    expect([status, failures[0]?.property]).toEqual([1, property]);
     expect(readFileSync(join(place.folder, 'report.xml'), 'utf8')).toContain('<failure');
+    expect((await run(`merge ${campaign}`)).status).toBe(1);
   });
 
   it('is absent from the correct twin', async () => {
-    expect(await run(`run ${file}`)).toMatchObject({ status: 0 });
-    expect(await run(`fuzz ${file} --runs 3`)).toMatchObject({ status: 0 });
+    for (const command of [`run ${file}`, `run ${file} --seeds 2`, `fuzz ${file} --runs 3`])
+      expect(await run(command), command).toMatchObject({ status: 0 });
+  });
+});
+
+it('an assertion fails a test, and passes it as its only check', async () => {
+  const [{ file, bug }] = DEFECTS;
+  expect([await testOutcome(file, bug), await testOutcome(file, '')]).toEqual(['✗', '✓']);
+});
+
+it.each(['verify', 'explore --bound requests=2 --bound faults=0'])('a broken invariant fails %s', async (command) => {
+  expect((await run(`${command} ${NEGATIVE} --set options.bug=true`)).status).toBe(1);
+  expect(await run(`${command} ${NEGATIVE}`)).toMatchObject({ status: 0 });
+});
+
+it('a long poll passes once allowStuck declares it', async () => {
+  const { file, bug } = DEFECTS.find(({ property }) => property === 'strict/hang');
+  expect((await run(`run ${file} --set ${bug}`)).stdout).toContain('allowStuck: [{ request: "get" }]');
+  expect(await run(`run ${file} --set ${bug} --set allowStuck=[{"request":"get"}]`)).toMatchObject({ status: 0 });
+});
+
+describe('a scenario that has neither a swarm nor faults', () => {
+  const file = writeHandlers(
+    'forgets',
+    `onStart(node) { if (node.durable.count > 0 && node.options.bug) node.durable.count = -1; },
+    onRequest: { get: (node, { ref }) => node.reply(ref, ++node.durable.count) }`,
+    'swarm: undefined',
+  );
+
+  it('gets the default faults, in the command and in a test', async () => {
+    expect((await run(`fuzz ${file} --set options.bug=true --runs 20 --no-shrink`)).status).toBe(1);
+    expect(await run(`fuzz ${file} --runs 20`)).toMatchObject({ status: 0 });
+    expect(await testOutcome(file, 'options.bug=true')).toBe('✗');
+  });
+
+  it('gets none if it says as-written', async () => {
+    const { status, stdout } = await run(`fuzz ${file} --set options.bug=true --set swarm.strategies=as-written -n 20`);
+    expect([status, stdout]).toEqual([0, expect.stringContaining('none injected')]);
   });
 });
 

@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { defineProtocol, ms } from '../../../../engine/index.js';
 import { defineScenario, type Scenario } from '../../../../harness/index.js';
 import { raft } from '../../../../protocols/raft/protocol.js';
-import { genericScenario } from '../../../../scenarios/shared/generic-scenarios.js';
 import { fuzzSeed } from '../../../../analysis/search/index.js';
 import { caspaxosScenario } from '../caspaxos.js';
+import { genericWithSwarm } from '../generic-with-swarm.js';
 
 function scenarioOf(protocol, fields): Scenario {
   return defineScenario({
@@ -69,5 +69,7 @@ it.each([
 });
 
 it('phases find a bug that needs a snapshot after 200 updates', () => {
-  expect(firstViolation(genericScenario('multi-paxos', { strategies: 'phases' }), 60, 'omits-snapshot')).not.toBeNull();
+  expect(
+    firstViolation(genericWithSwarm('multi-paxos', { strategies: 'phases' }), 60, 'omits-snapshot'),
+  ).not.toBeNull();
 });

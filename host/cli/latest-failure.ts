@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../base/errors.js';
-import { readText, shown, writeAtomically } from '../input/files/files.js';
+import { readText, shown } from '../input/files/files.js';
+import { UPDATE, writeOutput } from '../output/write-output.js';
 import type { Terminal } from '../../analysis/report/text/terminal.js';
 import type { Repro } from '../../analysis/diagnosis/index.js';
 
@@ -11,19 +12,19 @@ import type { Repro } from '../../analysis/diagnosis/index.js';
  */
 const POINTER = join('.splitbrain', 'latest');
 
-/** The file that stores the repro from the most recent failed `splitbrain run`. Each failing run overwrites it. */
+/** The file that stores the repro from the most recent failed `splitbrain run`. Each failing run replaces it. */
 const LAST_RUN = join('.splitbrain', 'last-run.json');
 
 /** Makes a repro file the default argument of `explain`, `replay` and `shrink`. */
 export function rememberFailure(file: string): void {
-  ignoringWriteErrors(() => writeAtomically(POINTER, [`${shown(file)}\n`]));
+  ignoringWriteErrors(() => writeOutput(POINTER, [`${shown(file)}\n`], UPDATE));
 }
 
 /** Saves the repro of a failed `run` and makes it the latest failure. */
 export async function rememberRun(repro: Repro): Promise<void> {
   const { writeRepro } = await import('../tasks/campaign/repro-files.js');
   ignoringWriteErrors(() => {
-    writeRepro(LAST_RUN, repro);
+    writeRepro(LAST_RUN, repro, { kind: 'repro' });
     rememberFailure(LAST_RUN);
   });
 }

@@ -1,5 +1,5 @@
 import { seedsFrom } from '../tasks/campaign/seeds.js';
-import { checkOutputs } from '../input/files/files.js';
+import { checkOutputs } from '../output/check-outputs.js';
 import { nodeProgram, settingsOf, testInRealTime, type LogFlags, type MaelstromOptions } from '../programs/index.js';
 import type { JobResults, MaelstromTest } from '../workers/pool/jobs.js';
 import type { RunawayReport } from '../../analysis/report/json/reports.js';

@@ -25,6 +25,7 @@ import { OptimizerTuning } from './optimizer-tuning.js';
 import { acceptedForm } from './option-hint.js';
 import { MORE_OPTIONS } from './options.js';
 import { printInputError } from './print-input-error.js';
+import { loggingKeptFiles } from '../output/kept-files.js';
 
 // Exported for tests that run the built command in-process.
 export { terminalOf, WorkerPool };
@@ -75,7 +76,8 @@ export async function execute(argv: readonly string[], context: CommandContext):
   };
   const program = await makeProgram(context, done, argv);
   try {
-    await program.parseAsync(argv, { from: 'user' });
+    const log = (text: string): void => context.terminal.err(text);
+    await loggingKeptFiles(log, () => program.parseAsync(argv, { from: 'user' }));
   } catch (error) {
     for (const key of ['message', 'hint', 'stack']) {
       const text: unknown = Reflect.get(Object(error) as object, key);

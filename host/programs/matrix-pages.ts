@@ -2,7 +2,7 @@ import { parse } from 'node:path';
 import { UsageError } from '../../base/errors.js';
 import { matrixPage, type MatrixReport } from '../../programs/web/self/matrix-page.js';
 import { worstFirst, type MatrixCell, type RequestMatrix } from '../../analysis/search/fuzz/request-matrix.js';
-import { writeAtomically } from '../input/files/files.js';
+import { writeOutput } from '../output/write-output.js';
 import { mapInParallel, runTask, type TaskOptions } from '../tasks/task.js';
 import { namePart, writeRepro } from '../tasks/campaign/repro-files.js';
 import { joinPath } from '../../base/node/native-paths.js';
@@ -26,7 +26,7 @@ export async function writeMatrixPages(file: string, report: MatrixReport, optio
   const { dir, name } = parse(file);
   const links = new Map<MatrixCell, string>();
   const mask = secretMask(matrix.cells.find(({ worst }) => worst)?.worst?.repro.settings);
-  const write = (): void => writeAtomically(file, [mask(matrixPage(report, matrix, links))]);
+  const write = (): string => writeOutput(file, [mask(matrixPage(report, matrix, links))], { kind: 'matrix' });
   write();
   const cells = matrix.cells.filter(({ worst }) => worst).sort((a, b) => worstFirst(a.worst!, b.worst!));
   await runTask(options, {}, (task) =>
@@ -35,7 +35,7 @@ export async function writeMatrixPages(file: string, report: MatrixReport, optio
       const path = [`${name}-runs`, namePart([...cell.requests, cell.fault ?? [], repro.seed].flat().join('-'))];
       const stem = joinPath(dir, ...path);
       const small = report.failures.find(({ seed }) => seed === repro.seed)?.small?.repro;
-      if (small === undefined) writeRepro(`${stem}.json`, repro);
+      if (small === undefined) writeRepro(`${stem}.json`, repro, { kind: 'matrix' });
       const text = `writing ${file}   ${links.size} of ${cells.length} runs   (Ctrl-C keeps those)`;
       task.progress({ stage: 'fuzz', done: links.size, total: cells.length, text });
       const job = { kind: 'replay', file: small ?? `${stem}.json`, htmlFile: `${stem}.html` } as const;

@@ -5,6 +5,7 @@ import { keepRunning } from '../../analysis/search/fuzz/keep-running.js';
 import { checkOptions, rules, type Rules } from './check-options.js';
 import type { Executor } from '../workers/pool/executor.js';
 import { WorkerPool } from '../workers/pool/pool.js';
+import { loggingKeptFiles } from '../output/kept-files.js';
 
 /** The options that every long-running function of `splitbrain/node` accepts. */
 export interface TaskOptions {
@@ -84,7 +85,8 @@ export async function runTask<Options extends TaskOptions, Result>(
   if (options.signal?.aborted === true) abort();
   options.signal?.addEventListener('abort', abort);
   try {
-    return await body({ executor, workers: options.workers ?? executor.concurrency, signal, progress, log });
+    const task = { executor, workers: options.workers ?? executor.concurrency, signal, progress, log };
+    return await (options.onLog === undefined ? body(task) : loggingKeptFiles(log, () => body(task)));
   } finally {
     options.signal?.removeEventListener('abort', abort);
     // After an error, stop the other jobs of this task. The executor may be shared, so it cannot simply be closed.

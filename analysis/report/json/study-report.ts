@@ -120,7 +120,7 @@ const omittedInput = z.object({
   path: z.string().describe('The path from the folder of the study file'),
   reason: z
     .enum(['unlisted', 'large', 'unavailable'])
-    .describe('unlisted: the file is neither code, a scenario nor a log, and the key include does not list it'),
+    .describe('unlisted: a data file, or a log without an excerpt, that the key include does not list'),
 });
 
 const failure = z.object({

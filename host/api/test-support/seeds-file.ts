@@ -2,7 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { legible } from '../../../checkers/report/legible.js';
 import { jsonOr } from '../../../checkers/values.js';
 import { UsageError } from '../../../engine/index.js';
-import { readText, shown, writeAtomically } from '../../input/files/files.js';
+import { readText, shown } from '../../input/files/files.js';
+import { UPDATE, writeOutput } from '../../output/write-output.js';
 import { readRepro, type Repro } from '../../../analysis/diagnosis/repro/repro.js';
 import { readable } from '../../../analysis/diagnosis/repro/repro-text.js';
 import { isEarlier } from '../../../harness/stored/runtime-version.js';
@@ -61,7 +62,7 @@ export class SeedsFile {
     const lines = before.trimEnd().split('\n');
     // Insert in sorted order. If seeds were appended, two git branches that each add a seed would always conflict.
     const at = lines.findIndex((line, i) => isBefore(seed, this.seedIn(line.trimEnd(), i + 1)));
-    writeAtomically(this.path, [`${lines.toSpliced(at < 0 ? lines.length : at, 0, ...added).join('\n')}\n`]);
+    writeOutput(this.path, [`${lines.toSpliced(at < 0 ? lines.length : at, 0, ...added).join('\n')}\n`], UPDATE);
     return true;
   }
 

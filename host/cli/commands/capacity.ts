@@ -4,7 +4,9 @@ import { UsageError } from '../../../base/errors.js';
 import type { Settings } from '../../../harness/index.js';
 import { seedsFrom } from '../../tasks/campaign/seeds.js';
 import { configurationsOf, measureCapacity, type Variations } from '../../tasks/capacity/measure-capacity.js';
-import { checkOutputs, extensionOf, writeAtomically } from '../../input/files/files.js';
+import { extensionOf } from '../../input/files/files.js';
+import { checkOutputs } from '../../output/check-outputs.js';
+import { writeOutput } from '../../output/write-output.js';
 import { pngOf } from '../../input/files/png.js';
 import { runTask } from '../../tasks/task.js';
 import type { CapacityReport } from '../../../analysis/report/json/capacity-report.js';
@@ -85,5 +87,5 @@ async function checkPlot(file: string, configurations: number): Promise<void> {
 
 async function writePlot(file: string, report: CapacityReport): Promise<void> {
   const svg = (await import('../../../analysis/report/html/capacity-picture.js')).capacityPicture(report);
-  writeAtomically(file, extensionOf(file) === '.png' ? await pngOf(svg) : [svg]);
+  writeOutput(file, extensionOf(file) === '.png' ? await pngOf(svg) : [svg], { kind: 'capacity plot' });
 }

@@ -4,7 +4,9 @@ import { Option, type Command } from 'commander';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
 import { UsageError } from '../../../base/errors.js';
 import { fileLines } from '../../../analysis/report/reproduce.js';
-import { checkOutputs, isScript, writeAtomically } from '../../input/files/files.js';
+import { isScript } from '../../input/files/files.js';
+import { checkOutputs } from '../../output/check-outputs.js';
+import { writeOutput } from '../../output/write-output.js';
 import { secretMask } from '../../workers/secret-settings.js';
 import type { KeyStory } from '../../../analysis/report/text/explain-screen.js';
 import { copyLines, label } from '../../../analysis/report/text/layout.js';
@@ -101,7 +103,7 @@ async function explain(file: string, flags: ExplainFlags, context: CommandContex
   if (html !== undefined) {
     const { explainPage } = await import('../../../analysis/report/html/pages/explain-page.js');
     const page = explainPage(explanation, repro, (source) => hrefFrom(html, source));
-    writeAtomically(html, [secretMask(repro.settings)(page)]);
+    writeOutput(html, [secretMask(repro.settings)(page)], { kind: 'explanation' });
   }
   const leftOut = leftOutLines(unfinished, context.signal.aborted, terminal);
   if (isText) {

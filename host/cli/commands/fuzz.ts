@@ -4,7 +4,8 @@ import { UsageError } from '../../../base/errors.js';
 import { ReportBudget } from '../../tasks/campaign/report-budget.js';
 import type { FuzzFailure, FuzzOptions } from '../../tasks/campaign/fuzz.js';
 import { CAMPAIGN_FOLDER, FUZZ_RUNS } from '../../tasks/defaults.js';
-import { checkOutputs, writeAtomically } from '../../input/files/files.js';
+import { checkOutputs } from '../../output/check-outputs.js';
+import { writeOutput } from '../../output/write-output.js';
 import { secretMask } from '../../workers/secret-settings.js';
 import type { FuzzReport } from '../../../analysis/report/json/campaign-reports.js';
 import { addedLines } from '../../../analysis/report/text/added-lines.js';
@@ -193,7 +194,7 @@ async function writeJunit(
     ...(shard === undefined ? [] : [`--shard ${shard.index}/${shard.count}`]),
   ].join(' ');
   try {
-    writeAtomically(file, [secretMask(set)(junitReport(report, name))]);
+    writeOutput(file, [secretMask(set)(junitReport(report, name))], { kind: 'junit' });
     return true;
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;

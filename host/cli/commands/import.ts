@@ -1,6 +1,7 @@
 import { Option, type Command } from 'commander';
 import { UsageError } from '../../../base/errors.js';
-import { checkOutputs, writeAtomically } from '../../input/files/files.js';
+import { checkOutputPaths } from '../../output/check-outputs.js';
+import { writeOutput } from '../../output/write-output.js';
 import type { ImportOptions } from '../../tasks/import/import-options.js';
 import type { ImportLine } from '../../tasks/import/imported.js';
 import type { CommandContext } from '../context.js';
@@ -174,7 +175,7 @@ async function runImport(
       'option',
       `--figure: expected a file name that ends in .svg, got ${JSON.stringify(options.figure)}`,
     );
-  checkOutputs([out, options.figure], options.scenario === undefined ? files : [...files, options.scenario]);
+  checkOutputPaths([out, options.figure], options.scenario === undefined ? files : [...files, options.scenario]);
   const base = await asBlockingWork(() => baseScenario(options.scenario));
   const input = new InputFiles(files, out !== undefined);
   const imported = await asBlockingWork(() => importFiles(input, options, base));
@@ -185,7 +186,7 @@ async function runImport(
   const unused = unusedFlags(imported, options, out !== undefined).map((note): ImportLine => ['note', note]);
   const drawn: ImportLine[] = [];
   if (options.figure !== undefined && imported.figure !== undefined) {
-    writeAtomically(options.figure, [await imported.figure()]);
+    writeOutput(options.figure, [await imported.figure()], { kind: 'import' });
     drawn.push(['wrote', options.figure]);
   }
   const written = out === undefined ? [] : await writeImported(imported, input, out, options, base);

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { CAMPAIGN_FOLDER } from '../../tasks/defaults.js';
-import { checkOutputs } from '../../input/files/files.js';
+import { checkOutputs } from '../../output/check-outputs.js';
 import { mergeScreen } from '../../../analysis/report/text/merge-screen.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';

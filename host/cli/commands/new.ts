@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { Option, type Command } from 'commander';
 import { UsageError } from '../../../base/errors.js';
-import { writeAtomically } from '../../input/files/files.js';
+import { writeOutput } from '../../output/write-output.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { newDocumentFiles } from '../templates/new-document.js';
@@ -146,7 +146,7 @@ function newProgram(name: string, template: ProgramTemplate, terminal: Terminal)
 function newLesson(name: string, terminal: Terminal): void {
   const file = `${name}.md`;
   checkName(name, file, 'a lesson');
-  writeAtomically(file, [lessonToStart(name)]);
+  writeOutput(file, [lessonToStart(name)], { ifTaken: 'refuse' });
   terminal.out(
     `wrote ${file}\n\nNext:\n  npx splitbrain open ${file}\nEdit the file and reload the page to see your changes.`,
   );
@@ -154,7 +154,7 @@ function newLesson(name: string, terminal: Terminal): void {
 
 function writeFolder(name: string, files: Readonly<Record<string, string>>, terminal: Terminal): void {
   for (const [file, content] of Object.entries(files)) {
-    writeAtomically(joinPath(name, file), [content]);
+    writeOutput(joinPath(name, file), [content], { ifTaken: 'refuse' });
     terminal.out(`wrote ${joinPath(name, file)}`);
   }
 }
@@ -166,7 +166,7 @@ async function newExercise(asked: string | undefined, language: Language | undef
   if (language === undefined) {
     const file = `${name}.ts`;
     checkFree(file);
-    writeAtomically(file, [`/*\n${task}\n*/\n\n${start}`]);
+    writeOutput(file, [`/*\n${task}\n*/\n\n${start}`], { ifTaken: 'refuse' });
     return `wrote ${file}\n\nImplement the protocol, then see which goals it meets:\n  npx splitbrain grade ${file}`;
   }
   if (program === undefined)
@@ -177,8 +177,8 @@ async function newExercise(asked: string | undefined, language: Language | undef
     );
   checkFree(name);
   const main = MAIN_FILES[language];
-  writeAtomically(joinPath(name, main), [`/*\n${program.task}\n*/\n\n${program.starters[main]}`]);
-  if (language === 'go') writeAtomically(joinPath(name, 'go.mod'), ['module store\n\ngo 1.25\n']);
+  writeOutput(joinPath(name, main), [`/*\n${program.task}\n*/\n\n${program.starters[main]}`], { ifTaken: 'refuse' });
+  if (language === 'go') writeOutput(joinPath(name, 'go.mod'), ['module store\n\ngo 1.25\n'], { ifTaken: 'refuse' });
   return `wrote ${joinPath(name, main)}\n\nWrite the program, then see which goals it meets:\n  npx splitbrain grade ${name}`;
 }
 

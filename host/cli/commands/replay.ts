@@ -2,7 +2,7 @@ import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
 import { originOf } from '../../../analysis/diagnosis/repro/origin.js';
 import type { Settings } from '../../../harness/index.js';
-import { checkOutputs } from '../../input/files/files.js';
+import { checkOutputs } from '../../output/check-outputs.js';
 import { standardInput, TextPieces } from '../../input/files/text-pieces.js';
 import { RunawayHandler } from '../../workers/pool/executor.js';
 import type { ReplayReport } from '../../../analysis/report/json/reports.js';

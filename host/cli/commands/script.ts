@@ -1,7 +1,8 @@
 import type { Command } from 'commander';
 import { legible } from '../../../checkers/report/legible.js';
 import { UsageError } from '../../../base/errors.js';
-import { readText, writeAtomically } from '../../input/files/files.js';
+import { readText } from '../../input/files/files.js';
+import { UPDATE, writeOutput } from '../../output/write-output.js';
 import type { ScriptReport } from '../../../analysis/report/json/script-report.js';
 import { uncheckedLines } from '../../../analysis/report/text/coverage-lines.js';
 import { counted, prose } from '../../../analysis/report/text/layout.js';
@@ -55,7 +56,7 @@ async function runScripts(
       htmlFile: html || undefined,
     });
     const isNew = update && report.text !== readText(file);
-    if (isNew) writeAtomically(file, [report.text]);
+    if (isNew) writeOutput(file, [report.text], UPDATE);
     if (!json) terminal.out(update ? updateScreen(report, isNew, terminal) : screen(report, terminal));
     scripts.push(report);
   }

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import type { InitReport, Obstacle } from '../../../analysis/report/json/init-report.js';
 import { shellWord } from '../../../analysis/report/shell-words.js';
-import { checkFolder, shown } from '../../input/files/files.js';
+import { shown } from '../../input/files/files.js';
+import { checkFolder } from '../../output/check-outputs.js';
 import type { Executor } from '../../workers/pool/executor.js';
 import type { RequestSources } from './client/derive-job.js';
 import { awaitsRemedies } from './cluster/cluster-edits.js';

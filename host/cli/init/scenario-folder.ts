@@ -1,10 +1,12 @@
 import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import { existsSync, lstatSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { TO_DO } from '../../../harness/check/to-do.js';
-import { namesIn, readText, removeIfExists, shown, textIfReadable, writeNew } from '../../input/files/files.js';
+import { namesIn, readText, shown, textIfReadable } from '../../input/files/files.js';
+import { removeIfExists } from '../../output/partial-file.js';
+import { writeOutput } from '../../output/write-output.js';
 import { DEFAULT_MODE } from '../../../base/node/private-output.js';
 import { FOLDER } from './draft.js';
 import type { Project } from './project.js';
@@ -59,7 +61,9 @@ export class ScenarioFolder {
   /** These files are meant to be committed, and have no recorded values. */
   write(name: string, text: string): void {
     const file = this.pathOf(name);
-    const list = !existsSync(file) && writeNew(file, text, DEFAULT_MODE) ? this.written : this.kept;
+    const isNew = lstatSync(file, { throwIfNoEntry: false }) === undefined;
+    if (isNew) writeOutput(file, [text], { ifTaken: 'refuse', mode: DEFAULT_MODE });
+    const list = isNew ? this.written : this.kept;
     if (!this.written.includes(file) || list === this.written) list.push(file);
   }
 

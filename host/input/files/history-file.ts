@@ -5,7 +5,8 @@ import { jsonlLine } from '../../../checkers/formats/jsonl.js';
 import { spelledOut } from '../../../checkers/formats/spelled-out.js';
 import type { HistoryEvent } from '../../../engine/index.js';
 import { UsageError } from '../../../base/errors.js';
-import { formatExtensionOf, writeAtomically } from './files.js';
+import { formatExtensionOf } from './files.js';
+import { writeOutput } from '../../output/write-output.js';
 
 type Write = (history: readonly HistoryEvent[], known: ModelOptions) => Iterable<string>;
 
@@ -30,7 +31,7 @@ const WRITERS: ReadonlyMap<string, Write> = new Map<string, Write>([
 export function writeHistoryFile(file: string, history: readonly HistoryEvent[], known: ModelOptions = {}): void {
   const write = WRITERS.get(formatExtensionOf(file)) ?? jsonLines;
   try {
-    writeAtomically(file, write(history, known));
+    writeOutput(file, write(history, known), { kind: 'history' });
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
     throw new UsageError(

@@ -1,8 +1,8 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../../base/errors.js';
 import type { Settings } from '../../../harness/index.js';
+import { scratchFolder } from '../../output/output-records.js';
 import type { Executor } from '../../workers/pool/executor.js';
 import { isScript, extensionOf, formatExtensionOf, shown } from './files.js';
 import { TextPieces } from './text-pieces.js';
@@ -77,7 +77,7 @@ function isRealTimeTrace(file: string): boolean {
 async function pageOf(target: string, options: PageOptions, executor: Executor): Promise<string> {
   if (TRACES.has(formatExtensionOf(target)) && isRealTimeTrace(target))
     return (await import('../../programs/index.js')).pageOfRealTimeTrace(target);
-  const folder = mkdtempSync(join(tmpdir(), 'splitbrain-'));
+  const folder = scratchFolder();
   const htmlFile = join(folder, 'run.html');
   const shape = { htmlFile, colour: false, columns: 100 };
   try {

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { UsageError } from '../../../base/errors.js';
 import { isComposed } from '../../../engine/layout/parts-of.js';
@@ -10,7 +9,8 @@ import { ANSWER_EXPORT } from '../../../teaching/exercises/own-instances.js';
 import { secretSettings } from '../../workers/secret-settings.js';
 import { loadScenario } from '../loading/load.js';
 import { loadScenarioOf } from '../loading/loaded-scenarios.js';
-import { extensionOf, isCodeFile, isScript, readText, writeAtomically, storedPath } from './files.js';
+import { extensionOf, isCodeFile, isScript, storedPath } from './files.js';
+import { writeOutput } from '../../output/write-output.js';
 import { relativePath } from '../../../base/node/native-paths.js';
 
 /** @throws UsageError if vitest would not recognize the file name as a test */
@@ -23,16 +23,10 @@ export function checkTestName(file: string): void {
   );
 }
 
-/** @throws UsageError if the file exists with different content, which may include a user's edits */
+/** @throws UsageError if the file has a user's edits or other content */
 export async function writeTest(file: string, repro: Repro): Promise<void> {
-  const text = await testFileOf(repro, file);
-  if (existsSync(file) && readText(file) !== text)
-    throw new UsageError(
-      'exists',
-      `${file} already exists with different content`,
-      'choose another name, or remove it',
-    );
-  writeAtomically(file, [text]);
+  // A test of another failure is a regression test, so only an identical one is replaced.
+  writeOutput(file, [await testFileOf(repro, file)], { ifTaken: 'refuse' });
 }
 
 /** @param file the path of the test; a user's scenario is imported relative to it */

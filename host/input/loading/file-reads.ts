@@ -31,21 +31,21 @@ export function fingerprint(path: string, detail: number): string {
     if (!stats.isFile() || detail === DETAIL.existence) return 'file';
     if (detail === DETAIL.size) return `file ${stats.size}`;
     const stamp = `${stats.ino} ${stats.size} ${stats.mtimeMs} ${stats.ctimeMs}`;
-    if (hashes.get(path)?.stamp !== stamp) hashes.set(path, { stamp, hash: hashOf(path) });
+    if (hashes.get(path)?.stamp !== stamp) hashes.set(path, { stamp, hash: sha256Of(path).slice(0, 32) });
     return `file ${stats.size} ${hashes.get(path)!.hash}`;
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'EACCES' ? 'unreadable at all' : 'missing';
   }
 }
 
-function hashOf(file: string): string {
+export function sha256Of(file: string): string {
   const [hash, chunk, descriptor] = [createHash('sha256'), Buffer.alloc(CHUNK_BYTES), openSync(file, 'r')];
   try {
     for (let bytes; (bytes = readSync(descriptor, chunk)) > 0;) hash.update(chunk.subarray(0, bytes));
   } finally {
     closeSync(descriptor);
   }
-  return hash.digest('hex').slice(0, 32);
+  return hash.digest('hex');
 }
 
 function listing(folder: string): string {

@@ -2,7 +2,7 @@ import { lcovText } from '../../../analysis/report/exports/lcov.js';
 import type { FuzzReport } from '../../../analysis/report/json/campaign-reports.js';
 import { coverageReport } from '../../../analysis/report/json/coverage-report.js';
 import type { CampaignTally } from '../../../analysis/search/fuzz/campaign-tally.js';
-import { writeAtomically } from '../../input/files/files.js';
+import { writeOutput } from '../../output/write-output.js';
 import type { CampaignFolder } from './campaign-folder.js';
 import type { Shard } from './campaign-key.js';
 import { joinPath } from '../../../base/node/native-paths.js';
@@ -19,6 +19,7 @@ export function coverageOfCampaign(
 ): Pick<FuzzReport, 'coverage'> {
   if (code === undefined) return {};
   const file = joinPath(folder.path, shard === undefined ? 'lcov.info' : `lcov-${shard.shard + 1}-of-${shard.of}.info`);
-  const problem = code.files.length > 0 ? folder.attempt(() => writeAtomically(file, [lcovText(code)])) : 'empty';
+  const problem =
+    code.files.length > 0 ? folder.attempt(() => writeOutput(file, [lcovText(code)], { kind: 'coverage' })) : 'empty';
   return { coverage: coverageReport(code, problem === undefined ? file : null) };
 }

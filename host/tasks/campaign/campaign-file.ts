@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { UsageError } from '../../../base/errors.js';
+import { definedFields } from '../../../base/maps.js';
 import type { UnknownRecord } from '../../../base/objects.js';
 import { upgradedCampaign } from '../../../harness/stored/readers.js';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
@@ -8,7 +9,8 @@ import type { Examinations } from '../../../analysis/search/fuzz/causes.js';
 import type { CampaignFolder } from './campaign-folder.js';
 import { campaignName, differenceFrom, type CampaignKey } from './campaign-key.js';
 import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type StoredCampaign } from './stored-campaign.js';
-import { removeAbandoned, writeDurably } from '../../input/files/files.js';
+import { removeAbandoned } from '../../output/partial-file.js';
+import { writeOutput, type Standing } from '../../output/write-output.js';
 import { changedFiles, ReadLog } from '../../input/loading/file-reads.js';
 import { someOf } from '../study/measured.js';
 import { namePart } from './repro-files.js';
@@ -79,17 +81,8 @@ export class CampaignFile {
     if (performance.now() - this.savedAt > SAVE_EVERY_MS) this.save(state, false);
   }
 
-  /**
-   * Saves the campaign's state. Nothing is written if the file holds an earlier attempt at the same campaign that ran
-   * more seeds.
-   */
+  /** Saves the campaign's state, unless the file holds an earlier attempt at the same campaign that ran more seeds. */
   save({ tally, seconds }: CampaignState, isOver: boolean): void {
-    const existing = peek(this.path);
-    const isFurther =
-      existing !== null &&
-      existing.tally.runs > tally.runs &&
-      differenceFrom(this.key, existing.key) === null &&
-      changedFiles(existing.reads ?? {}).length === 0;
     const about = { format: CAMPAIGN_FORMAT, version: CAMPAIGN_VERSION, key: this.key } as const;
     const reads = this.key.code === undefined ? {} : { reads: this.readLog.reads };
     const examined = Object.keys(this.examined).length === 0 ? {} : { examined: this.examined };
@@ -104,8 +97,20 @@ export class CampaignFile {
       seconds,
       tally,
     };
-    if (!isFurther) this.folder.attempt(() => writeDurably(this.path, `${JSON.stringify(kept)}\n`));
+    const judge = (file: string): Standing => this.standingOf(peek(file), tally.runs);
+    this.folder.attempt(() => writeOutput(this.path, [`${JSON.stringify(kept)}\n`], { judge, isDurable: true }));
     this.savedAt = performance.now();
+  }
+
+  /** A campaign of code or data that has been edited since can be neither resumed nor merged, so it is replaced. */
+  private standingOf(saved: StoredCampaign | null, runs: number): Standing {
+    if (saved === null) return 'foreign';
+    const { code, ...withoutCode } = saved.key;
+    const isEdited = saved.key.scenario === this.key.scenario && code !== this.key.code;
+    const updated = isEdited ? { ...withoutCode, ...definedFields(this.key, ['code']) } : saved.key;
+    if (differenceFrom(this.key, updated) !== null) return 'foreign';
+    const isFurther = !isEdited && saved.tally.runs > runs && changedFiles(saved.reads ?? {}).length === 0;
+    return isFurther ? 'further' : 'replaceable';
   }
 }
 

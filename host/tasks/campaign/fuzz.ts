@@ -10,7 +10,7 @@ import { countedFailures, runCampaign, type CampaignState } from '../../../analy
 import { byCause, byRankedCause, withCurrentMessages, withExaminations } from '../../../analysis/search/fuzz/causes.js';
 import { checkArgument, rules } from '../check-options.js';
 import { CAMPAIGN_FOLDER, FUZZ_RUNS } from '../defaults.js';
-import { checkFolder } from '../../input/files/files.js';
+import { checkFolder } from '../../output/check-outputs.js';
 import { withPlantedBug } from '../../input/loading/planted-bug.js';
 import { programFiles } from '../../input/loading/program-files.js';
 import { onCluster, runTask, type Task, type TaskOptions } from '../task.js';

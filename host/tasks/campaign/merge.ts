@@ -5,7 +5,7 @@ import { campaignState } from '../../../analysis/search/fuzz/campaign.js';
 import { withExaminations } from '../../../analysis/search/fuzz/causes.js';
 import { checkArgument, checkOptions, rules } from '../check-options.js';
 import { CAMPAIGN_FOLDER } from '../defaults.js';
-import { checkFolder } from '../../input/files/files.js';
+import { checkFolder } from '../../output/check-outputs.js';
 import { ReadLog } from '../../input/loading/file-reads.js';
 import { someOf } from '../study/measured.js';
 import { CampaignFolder } from './campaign-folder.js';

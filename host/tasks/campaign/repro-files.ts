@@ -7,7 +7,8 @@ import type { Repro } from '../../../analysis/diagnosis/index.js';
 import type { CampaignFailure } from '../../../analysis/search/fuzz/causes.js';
 import { reproText } from '../../../analysis/diagnosis/repro/repro-text.js';
 import { reproYaml } from '../../../analysis/diagnosis/repro/repro-yaml.js';
-import { isScript, isYaml, readText, textIfReadable, writeAtomically, writeNew } from '../../input/files/files.js';
+import { isScript, isYaml, readText } from '../../input/files/files.js';
+import { writeOutput, type Output } from '../../output/write-output.js';
 import { withBase, withLocatedScenario } from '../../input/files/scenario-location.js';
 import { urlMask } from '../../workers/passwords.js';
 import type { FuzzReport } from '../../../analysis/report/json/campaign-reports.js';
@@ -80,12 +81,7 @@ export class ReproFiles {
  * @returns the name used
  */
 export function writeUnderFreeName(file: string, repro: Repro): string {
-  const text = fileText(repro, file);
-  for (let n = 1; ; n++) {
-    const name = n === 1 ? file : file.replace(/(\.\w+)?$/, `-${n}$1`);
-    // Check again after a failed write: a concurrent run of the same campaign may have just written the same file.
-    if (textIfReadable(name) === text || writeNew(name, text) || textIfReadable(name) === text) return name;
-  }
+  return writeRepro(file, repro, { ifTaken: 'next-name' });
 }
 
 /** @throws UsageError if the file is not a valid repro */
@@ -110,13 +106,9 @@ export async function readReproOrScript(file: string, executor: Executor): Promi
 }
 
 /** Writes a repro as YAML if the file name ends in `.yaml`, and as JSON otherwise. */
-export function writeRepro(file: string, repro: Repro): void {
-  writeAtomically(file, [fileText(repro, file)]);
-}
-
-function fileText(repro: Repro, file: string): string {
+export function writeRepro(file: string, repro: Repro, output: Output): string {
   const saved = withBase(repro, file);
-  return isYaml(file) ? reproYaml(saved, schemaFrom(dirname(file))) : reproText(saved);
+  return writeOutput(file, [isYaml(file) ? reproYaml(saved, schemaFrom(dirname(file))) : reproText(saved)], output);
 }
 
 /**

@@ -1,12 +1,13 @@
 // Finds the campaign that `--resume` means, and puts one of earlier rules aside.
 
-import { existsSync, renameSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { UsageError } from '../../../base/errors.js';
 import { joinPath } from '../../../base/node/native-paths.js';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
 import { counted } from '../../../analysis/report/text/layout.js';
 import { isEarlier } from '../../../harness/stored/runtime-version.js';
 import { namesIn } from '../../input/files/files.js';
+import { keepAside } from '../../output/write-output.js';
 import type { Task } from '../task.js';
 import { EXTENSION, peek, START_AGAIN, type CampaignFile } from './campaign-file.js';
 import { differenceFrom, type CampaignKey } from './campaign-key.js';
@@ -73,7 +74,7 @@ function closeness(wanted: CampaignKey, { scenario }: CampaignKey): number {
  */
 export async function retireCampaign(saved: SavedCampaign, file: CampaignFile, { log }: Task): Promise<Repro[]> {
   const { runs, failures } = saved.tally;
-  const kept = saved.path === file.path ? keepUnderFreeName(saved.path) : saved.path;
+  const kept = saved.path === file.path ? keepAside(saved.path) : saved.path;
   log(
     `The saved campaign has ${counted(runs, 'run')} and ${counted(failures.length, 'failure')}, under the rules of ` +
       `splitbrain ${saved.key.version}. It is kept in ${kept}, and this campaign starts again.`,
@@ -83,13 +84,4 @@ export async function retireCampaign(saved: SavedCampaign, file: CampaignFile, {
   const { reproText } = await import('../../../analysis/diagnosis/repro/repro-text.js');
   // The reader of repros converts their spellings.
   return failures.flatMap(({ repro }) => (repro === null ? [] : readRepro(reproText(repro), kept)));
-}
-
-function keepUnderFreeName(path: string): string {
-  for (let number = 1; ; number++) {
-    const name = `${path.slice(0, -EXTENSION.length)}.earlier${number === 1 ? '' : `-${number}`}${EXTENSION}`;
-    if (existsSync(name)) continue;
-    renameSync(path, name);
-    return name;
-  }
 }

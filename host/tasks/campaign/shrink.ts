@@ -1,7 +1,7 @@
 import type { ShrinkReport } from '../../../analysis/report/json/reports.js';
 import { checkArgument, rules } from '../check-options.js';
 import { SHRINK_RUNS } from '../defaults.js';
-import { checkOutputs } from '../../input/files/files.js';
+import { checkOutputPaths, checkOutputs } from '../../output/check-outputs.js';
 import { checkTestName, writeTest } from '../../input/files/test-file.js';
 import { runTask, type TaskOptions } from '../task.js';
 import { currentFailure } from './current-failure.js';
@@ -42,16 +42,20 @@ export function shrink(file: string, options: ShrinkOptions = {}): Promise<Shrin
     // If the repro is already minimized, skip shrinking and only write the test file.
     const isMinimized = test !== undefined && wanted === file;
     // Without `out`, a name that is taken gets a number, as when shrinking continues from an earlier result.
-    checkOutputs([isMinimized || (wanted === file && options.out === undefined) ? undefined : wanted, test], [file]);
+    checkOutputPaths(
+      [isMinimized || (wanted === file && options.out === undefined) ? undefined : wanted, test],
+      [file],
+    );
+    if (!isMinimized) checkOutputs([options.out]);
     if (test !== undefined) checkTestName(test);
     const before = await currentFailure(file, await readReproFile(file), task);
     const small = await shrinkOnWorkers(before, { runsMax: isMinimized ? 1 : runsMax }, task);
     if (small === null) throw await unusableRepro(file, before, 'shrink', task);
 
     const { repro, faults, operations, runs } = small;
-    // Overwrite a file only if the user named it.
+    // Replace an earlier result only if the user named it.
     const out = isMinimized || options.out !== undefined ? wanted : writeUnderFreeName(wanted, repro);
-    if (options.out !== undefined && !isMinimized) writeRepro(out, repro);
+    if (options.out !== undefined && !isMinimized) writeRepro(out, repro, { kind: 'repro' });
     if (test !== undefined) await writeTest(test, repro);
     const files = { repro: out, of: file, ...(test !== undefined && { test }) };
     return { ...files, property: repro.property ?? null, faults, operations, runs, interrupted: task.signal.aborted };

@@ -6,7 +6,8 @@ import { closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs';
 import { deserialize, serialize } from 'node:v8';
 import { UsageError } from '../../../base/errors.js';
 import type { Snapshot } from '../../../analysis/search/explore/search/coordinator.js';
-import { fileProblem, shown, writeAtomically } from '../../input/files/files.js';
+import { fileProblem, shown } from '../../input/files/files.js';
+import { writeOutput, type Standing } from '../../output/write-output.js';
 import { changedFiles, type FileReads } from '../../input/loading/file-reads.js';
 import { changedVariables, type VariableReads } from '../../input/loading/variable-reads.js';
 import { someOf } from '../study/measured.js';
@@ -56,10 +57,16 @@ class Overdue extends Error {}
 
 /**
  * @param isOverdue asked before each section
+ * @param isResumed true if the search continues the one in `file`
  * @returns false if the writing was given up, which leaves an existing file as it is
  * @throws UsageError if the file cannot be written
  */
-export function writeCheckpoint(file: string, checkpoint: Checkpoint, isOverdue: () => boolean): boolean {
+export function writeCheckpoint(
+  file: string,
+  checkpoint: Checkpoint,
+  isOverdue: () => boolean,
+  isResumed = false,
+): boolean {
   const { snapshot, visited, ...described } = checkpoint;
   const { totals, evidence, waiting } = snapshot;
   const header: Header = { ...described, totals, evidence, waitingCount: waiting.length };
@@ -83,7 +90,8 @@ export function writeCheckpoint(file: string, checkpoint: Checkpoint, isOverdue:
   }
   try {
     // A checkpoint is read by offset, and may not fit in memory twice, so it is never compressed.
-    writeAtomically(file, pieces(), false);
+    const judge = (present: string): Standing => standingOf(present, header, isResumed);
+    writeOutput(file, pieces(), { judge, isCompressed: false });
     return true;
   } catch (error) {
     if (error instanceof Overdue) return false;
@@ -141,14 +149,15 @@ export function readHeader(file: string): CheckpointHeader {
   });
 }
 
-/** True if a file has the same search with more states, which a shorter attempt must not replace. */
-export function holdsMoreOf(file: string, key: CheckpointKey, states: number): boolean {
-  try {
-    return readCheckpoint(file, key, ({ snapshot }) => snapshot.totals.states > states);
-  } catch (error) {
-    if (error instanceof UsageError) return false;
-    throw error;
-  }
+/** Compares a file with the search that is being saved. A search of files that have changed since cannot be resumed. */
+function standingOf(file: string, { key, totals }: Header, isResumed: boolean): Standing {
+  // A resumed file has been verified once, and may have gigabytes.
+  const saved = withFile(file, (opened) => opened.header(!isResumed));
+  if (saved === undefined) return 'foreign';
+  if (saved.totals.states <= totals.states || changedFiles(saved.reads ?? {}).length > 0) return 'replaceable';
+  const isSameSearch = Object.keys(key).every((name) => saved.key[name] === key[name]);
+  const hasSameVariables = saved.variables === undefined || changedVariables(saved.variables).length === 0;
+  return isSameSearch && hasSameVariables ? 'further' : 'foreign';
 }
 
 /** True if the file is a checkpoint that another build wrote. This does not verify the file's checksum. */
@@ -156,12 +165,8 @@ export function isFromAnotherBuild(file: string, build: string): boolean {
   if (!existsSync(file)) return false;
   return withFile(file, (opened) => {
     if (opened.version !== VERSION) return opened.version > 0;
-    try {
-      return nextValue<Header>(opened.sections()).key[BUILD_KEY] !== build;
-    } catch {
-      // A file without a readable header holds no search.
-      return false;
-    }
+    const header = opened.header(false);
+    return header !== undefined && header.key[BUILD_KEY] !== build;
   });
 }
 
@@ -213,7 +218,18 @@ class CheckpointFile {
     return this.sections();
   }
 
-  *sections(): Generator<Buffer> {
+  /** Returns undefined if the file holds no search of this version. */
+  header(verifiesChecksum: boolean): Header | undefined {
+    if (this.version !== VERSION) return undefined;
+    try {
+      const header = nextValue<Partial<Header>>(verifiesChecksum ? this.verifiedSections() : this.sections());
+      return header.key && header.totals && (header as Header);
+    } catch {
+      return undefined;
+    }
+  }
+
+  private *sections(): Generator<Buffer> {
     for (let at = this.start; at < this.end;) {
       const length = Math.min(this.read(at, 4).readUInt32LE(), this.end - at);
       yield this.read(at + 4, length);

@@ -11,7 +11,8 @@ import { namePart, readReproFile, shrunkName, writeUnderFreeName } from '../camp
 import { ignoreRunaway, QUICK_SHRINK, shrinkOnWorkers } from '../campaign/shrink-on-workers.js';
 import { checkArgument, rules } from '../check-options.js';
 import { CAMPAIGN_FOLDER, EXPLORE_MS } from '../defaults.js';
-import { isScript, checkFolder } from '../../input/files/files.js';
+import { isScript } from '../../input/files/files.js';
+import { checkFolder } from '../../output/check-outputs.js';
 import { withPlantedBug } from '../../input/loading/planted-bug.js';
 import { runTask, type Task, type TaskOptions } from '../task.js';
 import { Deadline } from '../deadline.js';

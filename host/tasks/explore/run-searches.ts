@@ -7,7 +7,8 @@ import {
 } from '../../../analysis/search/explore/deepening.js';
 import type { Bounds } from '../../../analysis/search/explore/model/limits/bounds.js';
 import { sizeAttempts, type SizeAttempt } from '../../../analysis/search/explore/own-size.js';
-import { removeIfExists, shown } from '../../input/files/files.js';
+import { shown } from '../../input/files/files.js';
+import { removeIfExists } from '../../output/partial-file.js';
 import type { CheckpointHeader } from './checkpoint.js';
 import type { Deadline } from '../deadline.js';
 import type { SearchWorkers, WorkerSearchResult } from './search-on-workers.js';

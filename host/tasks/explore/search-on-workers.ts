@@ -15,19 +15,13 @@ import { knownViolation } from '../../../analysis/search/explore/known-violation
 import type { ModelViolation } from '../../../analysis/search/explore/model/build-model.js';
 import { mergedCoverage, type ModelCoverage } from '../../../analysis/search/explore/model/limits/coverage.js';
 import type { PathStep } from '../../../analysis/search/explore/model/step.js';
-import { checkOutputs, shown } from '../../input/files/files.js';
+import { shown } from '../../input/files/files.js';
+import { checkOutputs } from '../../output/check-outputs.js';
 import { buildId } from '../../input/loading/build-id.js';
 import { codeVersion } from '../../input/loading/code-version.js';
 import { ReadLog } from '../../input/loading/file-reads.js';
 import { variableReads } from '../../input/loading/variable-reads.js';
-import {
-  BUILD_KEY,
-  holdsMoreOf,
-  readCheckpoint,
-  writeCheckpoint,
-  type Checkpoint,
-  type CheckpointKey,
-} from './checkpoint.js';
+import { BUILD_KEY, readCheckpoint, writeCheckpoint, type Checkpoint, type CheckpointKey } from './checkpoint.js';
 import { Deadline } from '../deadline.js';
 import { emptyDiagnostics, type ModelDiagnostics, type ModelOutline, type ModelSource } from './load-model.js';
 import { SearchThread } from './search-thread.js';
@@ -191,12 +185,12 @@ export class SearchWorkers {
     const { threads, set } = this.running!;
     const snapshot = await this.inTime(drive(coordinator.snapshot(), threads));
     if (snapshot === undefined) return false;
-    if (resumeFile === undefined && holdsMoreOf(file, stopped.key, snapshot.totals.states)) return true;
     set.setCapacity(snapshot.totals.capacity);
     const { bounds, transport, coverage } = stopped.diagnostics;
     const checkpoint = { key: stopped.key, bounds, transport, coverage, series, violations, snapshot };
     const inputs = { reads: this.readLog.reads, variables: variableReads(this.variables) };
-    return writeCheckpoint(file, { ...checkpoint, ...inputs, visited: set.contents() }, () => this.deadline.isOverdue);
+    const whole = { ...checkpoint, ...inputs, visited: set.contents() };
+    return writeCheckpoint(file, whole, () => this.deadline.isOverdue, resumeFile === file);
   }
 
   private async growingFields(): Promise<ModelDiagnostics['growingFields']> {

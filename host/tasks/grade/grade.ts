@@ -13,14 +13,9 @@ import { writeRepro } from '../campaign/repro-files.js';
 import { seedsFrom } from '../campaign/seeds.js';
 import { checkArgument, rules } from '../check-options.js';
 import { GRADE_FOLDER } from '../defaults.js';
-import {
-  checkFolder,
-  checkOutputs,
-  readText,
-  removeIfExists,
-  shown,
-  writeAtomically,
-} from '../../input/files/files.js';
+import { readText, shown } from '../../input/files/files.js';
+import { checkFolder, checkOutputs } from '../../output/check-outputs.js';
+import { removeOutput, writeOutput } from '../../output/write-output.js';
 import { mapInParallel, runTask, type Task, type TaskOptions } from '../task.js';
 import type { Findings, GoalFile, GoalResult } from './assignment.js';
 import { gradeCsv } from './csv.js';
@@ -116,7 +111,7 @@ export function grade(folder: string, options: GradeOptions = {}): Promise<Grade
       seconds: (performance.now() - begun) / 1_000,
       interrupted: task.signal.aborted,
     };
-    if (csv !== undefined) writeAtomically(csv, [gradeCsv(report)]);
+    if (csv !== undefined) writeOutput(csv, [gradeCsv(report)], { kind: 'grade' });
     return { ...report, submissions: total };
   });
 }
@@ -174,7 +169,7 @@ async function gradeStudent(
   const goalRepros = plan.goals.map((_, i) => joinPath(folder, `failure-${i + 1}.json`));
   const unshrunkRepros = plan.goals.map((_, i) => joinPath(folder, `unshrunk-${i + 1}.json`));
   // Remove the repros left by an earlier version of the submission.
-  for (const old of [repro, ...goalRepros, ...unshrunkRepros]) removeIfExists(old);
+  for (const old of [repro, ...goalRepros, ...unshrunkRepros]) removeOutput(old, 'grade');
   const problem = file === null ? 'has no protocol.ts or index.ts' : staticProblem(file, exercise);
   const found: Findings | null =
     file === null || problem !== null
@@ -185,16 +180,16 @@ async function gradeStudent(
         );
   if (found === null) return undefined;
   const { goals, shrunk, explained, isCutShort = false } = found;
-  if (explained !== null) writeRepro(repro, explained.repro);
+  if (explained !== null) writeRepro(repro, explained.repro, { kind: 'grade' });
   const looks = goals.map((result, i) => {
     const [small, path, unshrunk] = [shrunk.get(result.goal), goalRepros[i]!, unshrunkRepros[i]!];
     if (small !== undefined) {
-      writeRepro(path, small);
+      writeRepro(path, small, { kind: 'grade' });
       return fileLines(path).look;
     }
     if (!isCutShort || !result.first?.repro || result.first.property === null) return viewCommand(result);
     // Grading has had no time for this failure, so the student's command shrinks it first.
-    writeRepro(unshrunk, result.first.repro);
+    writeRepro(unshrunk, result.first.repro, { kind: 'grade' });
     const options = `--runs ${SHRINK_RUNS_MAX} --out ${shellWord(path)}`;
     return `npx splitbrain shrink ${shellWord(unshrunk)} ${options} && ${fileLines(path).look}`;
   });
@@ -232,10 +227,10 @@ function writeFeedback(student: GradedStudent, { exercise, goals, flags, gradesc
   const { file, feedback } = student;
   const again = file === null ? null : `npx splitbrain grade ${shellWord(basename(file))}${flags}`;
   const text = feedbackText(student, exercise.title, again);
-  writeAtomically(feedback, [text]);
+  writeOutput(feedback, [text], { kind: 'grade' });
   const results = gradescopeResults(student, goals, text);
-  writeAtomically(joinPath(dirname(feedback), 'results.json'), [results]);
-  if (gradescope !== undefined) writeAtomically(gradescope, [results]);
+  writeOutput(joinPath(dirname(feedback), 'results.json'), [results], { kind: 'grade' });
+  if (gradescope !== undefined) writeOutput(gradescope, [results], { kind: 'grade' });
 }
 
 /** Checks a submission for problems that can be detected without running it. */
@@ -290,7 +285,7 @@ function viewCommand(result: GoalResult): string | null {
 async function checkGoals(exercise: Exercise, out: string, { executor }: Task): Promise<void> {
   const folder = joinPath(out, '.start');
   const file = joinPath(folder, 'protocol.ts');
-  writeAtomically(file, [exercise.start]);
+  writeOutput(file, [exercise.start], {});
   try {
     const why = await executor.submit({ kind: 'submission', file });
     if (why !== null) throw new UsageError('exercise', `the starter file of ${exercise.name} ${why}`);

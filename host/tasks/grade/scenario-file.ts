@@ -3,7 +3,7 @@ import { inputOfGoal, type Exercise, type Goal } from '../../../teaching/exercis
 import { ANSWER_EXPORT } from '../../../teaching/exercises/own-instances.js';
 import { oneLine } from '../../../analysis/diagnosis/repro/repro-text.js';
 import { quoted, typescriptOf } from '../../../analysis/diagnosis/repro/typescript-text.js';
-import { writeAtomically } from '../../input/files/files.js';
+import { writeOutput } from '../../output/write-output.js';
 import { relativePath } from '../../../base/node/native-paths.js';
 
 /** Writes a scenario file that combines a goal with a student's protocol, for use with any command. */
@@ -25,18 +25,19 @@ export const scenario = defineScenario({
   protocol${checked},
 ${fields.join('')}});
 `;
-  writeAtomically(path, [text]);
+  writeOutput(path, [text], { kind: 'grade' });
 }
 
 /** Like `writeScenario`, for a program. The scenario is YAML, and its client is written beside it. */
 export function writeProgramScenario(path: string, exercise: Exercise, goal: Goal, program: string): void {
   const client = './client.mjs';
-  writeAtomically(resolve(path, '..', client), [exercise.program!.client]);
+  writeOutput(resolve(path, '..', client), [exercise.program!.client], { kind: 'grade' });
   const { name, summary, ...world } = inputOfGoal(exercise, goal);
   const fields = Object.entries({ name, summary, programs: pathFrom(path, program), client, ...world });
-  writeAtomically(
+  writeOutput(
     path,
     fields.map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`),
+    { kind: 'grade' },
   );
 }
 

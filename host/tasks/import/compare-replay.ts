@@ -7,7 +7,7 @@ import type { ScenarioInput } from '../../../harness/index.js';
 import { incidentLines } from '../../../analysis/report/text/incident-lines.js';
 import { counted, durationText, prose } from '../../../analysis/report/text/layout.js';
 import type { Terminal } from '../../../analysis/report/text/terminal.js';
-import { writeAtomically } from '../../input/files/files.js';
+import { writeOutput } from '../../output/write-output.js';
 import type { Executor } from '../../workers/pool/executor.js';
 import { DEFAULT_BASE } from './base-scenario.js';
 import type { ImportOptions } from './import-options.js';
@@ -85,7 +85,7 @@ async function compared(replay: HistoryReplay, flags: ImportOptions, executor: E
   };
   if (figure !== undefined) {
     const { incidentFigure } = await import('../../../analysis/report/html/incident-figure.js');
-    writeAtomically(figure, [incidentFigure(timeline)]);
+    writeOutput(figure, [incidentFigure(timeline)], { kind: 'import' });
   }
   const { changesAcknowledged, stoppedAt, digest } = run;
   const unsent = relived.script.length - run.requests.length;

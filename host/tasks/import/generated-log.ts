@@ -3,7 +3,9 @@ import { generateRecord } from '../../../analysis/failure-logs/generate.js';
 import { RecordReader } from '../../../analysis/failure-logs/read-record.js';
 import { availabilityOf, type RecordSummary } from '../../../analysis/failure-logs/summary.js';
 import { many, roundText, spanText } from '../../../analysis/report/text/layout.js';
-import { withLineEnds, writeAtomically } from '../../input/files/files.js';
+import { withLineEnds } from '../../input/files/files.js';
+import { sourceOutput } from '../../output/check-outputs.js';
+import { writeOutput } from '../../output/write-output.js';
 import type { ImportOptions } from './import-options.js';
 import type { ImportLine } from './imported.js';
 
@@ -29,7 +31,11 @@ export function writeGeneratedLog(
   const down = source.downSeconds?.law;
   if (!up || !down) throw new UsageError('record', 'too few outages to fit distributions: at least 10 are needed');
   const reader = new RecordReader(out, { unit: 's' });
-  writeAtomically(out, alsoRead(withLineEnds(generateRecord({ up, down }, nodes, seconds, '1')), reader));
+  writeOutput(
+    out,
+    alsoRead(withLineEnds(generateRecord({ up, down }, nodes, seconds, '1')), reader),
+    sourceOutput(out, 'import'),
+  );
   const record = reader.finish();
   const generated = {
     nodes,

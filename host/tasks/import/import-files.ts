@@ -18,7 +18,9 @@ import {
   type Relived,
 } from '../../../analysis/failure-logs/trace-scenario.js';
 import type { Scenario, ScenarioInput } from '../../../harness/index.js';
-import { shown, writeAtomically } from '../../input/files/files.js';
+import { shown } from '../../input/files/files.js';
+import { sourceOutput } from '../../output/check-outputs.js';
+import { writeOutput } from '../../output/write-output.js';
 import { readRecordStreams } from '../../input/files/record-file.js';
 import { adapted, DEFAULT_BASE, fixedNodes, scenarioText } from './base-scenario.js';
 import { codeFields } from './code-fields.js';
@@ -66,7 +68,7 @@ export async function writeImported(
   const { comment, changes, description, notes } = imported.toScenario();
   const code = await codeFields(base, flags.scenario ?? DEFAULT_BASE, { ...base.input, ...changes }.check, out);
   const fields = { ...changes, ...code, importedFrom: files.sources(out) };
-  writeAtomically(out, [scenarioText(base, comment, fields)]);
+  writeOutput(out, [scenarioText(base, comment, fields)], sourceOutput(out, 'import'));
   return [
     ['wrote', `${out}: ${description}`],
     ...notes.map((note): ImportLine => ['note', note]),

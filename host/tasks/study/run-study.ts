@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { existsSync, rmSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { configurationText } from '../../../analysis/report/html/configuration-text.js';
 import type { FigureTable } from '../../../analysis/report/html/figure-table.js';
@@ -14,13 +14,16 @@ import type {
 import { VERSION } from '../../../harness/version.js';
 import { inheritPrivacy } from '../../../base/node/private-output.js';
 import { checkArgument, rules } from '../check-options.js';
-import { checkFolder, readText, shown, writeAtomically } from '../../input/files/files.js';
+import { readText, shown } from '../../input/files/files.js';
+import { removeOutput, writeOutput } from '../../output/write-output.js';
 import { buildId } from '../../input/loading/build-id.js';
 import { codeVersion } from '../../input/loading/code-version.js';
 import { changedFiles, type FileReads } from '../../input/loading/file-reads.js';
 import { programFiles } from '../../input/loading/program-files.js';
 import { OutOfMemory, RunawayHandler } from '../../workers/pool/executor.js';
 import { mapInParallel, onCluster, runTask, type Task, type TaskOptions } from '../task.js';
+import { logExcerpts, type Excerpts } from './artifact/log-excerpts.js';
+import { seriesExcerpts } from './artifact/series-excerpts.js';
 import { artifactWarnings, repeatPage } from './artifact/repeat-page.js';
 import { namedFiles, studySources } from './artifact/study-sources.js';
 import { earlierCopies, writeArtifact, type StudyArtifact } from './artifact/write-artifact.js';
@@ -38,6 +41,7 @@ import { SavedRuns, type RunsHeader } from './saved-runs.js';
 import { scenarioTitles } from './scenario-titles.js';
 import { seedWarnings } from './seeds/seed-warnings.js';
 import { serviceWarnings } from './service-warnings.js';
+import { checkStudyFolder, identityOf } from './study-folder.js';
 import { StudyProgress } from './study-progress.js';
 import { hiddenOutageWarnings, ownThresholds, withCommonThresholds, type OwnThresholds } from './study-thresholds.js';
 import { markWarnings } from './time-until.js';
@@ -91,8 +95,8 @@ export interface StudyResult {
  * in the output folder are reused, so calling this function again resumes an interrupted study. A run that fails is
  * reported in the result, and does not affect the others.
  *
- * @throws UsageError if the study or an option is invalid, no configuration is valid, or the output folder contains runs
- *   from different scenario files
+ * @throws UsageError if the study or an option is invalid, no configuration is valid, or the output folder contains other
+ *   files, or runs from different scenario files
  */
 export function runStudy(file: string, options: StudyOptions = {}): Promise<StudyResult> {
   return runTask(options, { out: rules.string }, async (task) => {
@@ -101,9 +105,10 @@ export function runStudy(file: string, options: StudyOptions = {}): Promise<Stud
     const planned = readStudy(text, shown(file), (warning) => task.log(`splitbrain: warning: ${warning}`));
     const out = options.out ?? file.replace(/\.\w+$/, '');
     const folder = out === file ? `${file}-results` : out;
-    checkFolder(folder);
+    const identity = identityOf(planned.name, file);
+    checkStudyFolder(folder, identity);
     inheritPrivacyOfInputs(planned, file);
-    const outdated = earlierCopies(folder);
+    const copies = earlierCopies(folder);
     const replay =
       planned.tracePlans.length === 0
         ? undefined
@@ -115,7 +120,7 @@ export function runStudy(file: string, options: StudyOptions = {}): Promise<Stud
     const study = withCommonThresholds(placed, thresholds);
     const { header, programs } = await headerOf(study, task);
     const saved = new SavedRuns(folder, study, task.log);
-    const earlier = saved.resume(header);
+    const earlier = saved.resume({ ...header, study: identity });
     const runs = [...earlier, ...(await runMissing(study, earlier, saved, onCluster(task)))];
     runs.sort((a, b) => a.configuration - b.configuration || a.seed - b.seed);
     const measured = runs.filter((run) => 'verdict' in run);
@@ -138,9 +143,9 @@ export function runStudy(file: string, options: StudyOptions = {}): Promise<Stud
     const checksums = { [study.name]: createHash('sha256').update(text).digest('hex'), ...scenarios };
     const finished = { name: study.name, seeds: study.seeds, ...results, resumed: earlier.length };
     if (task.signal.aborted) return { ...finished, files: [], interrupted: true };
-    const sources = studySources(study, file, programs, saved.reads);
+    const sources = studySources(study, file, programs, saved.reads, await excerptsOf(study, file, replay));
     const changed = changedFiles(saved.reads);
-    const { artifact, omittedInputs } = await writeArtifact(sources, folder, outdated);
+    const { artifact, omittedInputs } = writeArtifact(sources, folder, copies);
     for (const warning of artifactWarnings(sources, changed)) task.log(warning);
     const inputs = { version, build, node: process.version, checksums, artifact };
     const files = await writeResults(study, inputs, folder, runs, results, replay?.lanes ?? []);
@@ -148,6 +153,11 @@ export function runStudy(file: string, options: StudyOptions = {}): Promise<Stud
     const copying = { ...(include.length > 0 && { include }), ...(omittedInputs.length > 0 && { omittedInputs }) };
     return { ...finished, files, ...copying, interrupted: false };
   });
+}
+
+async function excerptsOf(study: Study, file: string, replay: TraceScenarios | undefined): Promise<Excerpts> {
+  const series = seriesExcerpts(namedFiles(study, file).scenarios);
+  return new Map([...series, ...(await logExcerpts(replay?.logUses ?? []))]);
 }
 
 function thresholdOf({ measuring: { outageAfter, thresholds } }: Study): Pick<StudyResult, 'threshold'> {
@@ -251,7 +261,7 @@ function runMissing(study: Study, earlier: readonly Measured[], saved: SavedRuns
   });
 }
 
-interface Inputs extends Omit<RunsHeader, 'scenarios'> {
+interface Inputs extends Pick<RunsHeader, 'version' | 'build'> {
   readonly node: string;
   /** SHA-256 hashes of the study file and of any scenario files. */
   readonly checksums: Readonly<Record<string, string>>;
@@ -262,7 +272,7 @@ interface Inputs extends Omit<RunsHeader, 'scenarios'> {
 async function headerOf(
   { configurations, tracePlans, paths }: Study,
   { executor }: Task,
-): Promise<{ readonly header: RunsHeader; readonly programs: readonly string[] }> {
+): Promise<{ readonly header: Omit<RunsHeader, 'study'>; readonly programs: readonly string[] }> {
   const allPrograms: string[] = [];
   const scenarios: Record<string, string> = {};
   // Each saved run of a trace has the version of its scenario, so that a changed trace repeats the runs.
@@ -326,7 +336,7 @@ async function writeResults(
     'index.html': [studyPage({ ...manifest, metrics, rows: summed, figures, plots })],
     ...Object.fromEntries(plots.map(({ name, svg }) => [join(FIGURES_FOLDER, `${name}.svg`), [pictureText(svg)]])),
   };
-  for (const outdated of figureFiles(folder)) rmSync(join(folder, outdated));
-  for (const [name, pieces] of Object.entries(parts)) writeAtomically(join(folder, name), pieces);
+  for (const figure of figureFiles(folder)) if (!(figure in parts)) removeOutput(join(folder, figure), 'study');
+  for (const [name, pieces] of Object.entries(parts)) writeOutput(join(folder, name), pieces, { kind: 'study' });
   return Object.keys(parts).map((name) => shown(join(folder, name)));
 }

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { jsonOr } from '../../../checkers/values.js';
 import { UsageError } from '../../../base/errors.js';
 import { configurationText } from '../../../analysis/report/html/configuration-text.js';
-import { fileProblem, readText, shown, writeAtomically } from '../../input/files/files.js';
+import { fileProblem, readText, shown } from '../../input/files/files.js';
+import { UPDATE, writeOutput } from '../../output/write-output.js';
 import { codeVersion } from '../../input/loading/code-version.js';
 import { changedFiles, ReadLog, type FileReads } from '../../input/loading/file-reads.js';
 import { someOf, type Measured } from './measured.js';
@@ -14,8 +15,17 @@ import { timingOf } from './time-until.js';
 /** The files that a study writes. */
 const RESULTS = /^(runs\.jsonl|(runs|table|figures)\.csv|manifest\.json|REPEAT\.md|index\.html)$/;
 
+export const RUNS_FILE = 'runs.jsonl';
+
+export interface StudyIdentity {
+  readonly name: string;
+  /** The name of the study's file, without its folder. */
+  readonly file: string;
+}
+
 /** The first line of the file. */
 export interface RunsHeader {
+  readonly study: StudyIdentity;
   readonly version: string;
   /** A hash that distinguishes builds of splitbrain, even if they have the same version. */
   readonly build: string;
@@ -52,7 +62,7 @@ export class SavedRuns {
     private readonly study: Study,
     private readonly log: (text: string) => void,
   ) {
-    this.file = join(folder, 'runs.jsonl');
+    this.file = join(folder, RUNS_FILE);
   }
 
   /**
@@ -65,9 +75,10 @@ export class SavedRuns {
     const { study } = this;
     const { lines, scenarios } = this.validLines(header);
     const first = { ...header, scenarios: { ...scenarios, ...header.scenarios } };
-    writeAtomically(
+    writeOutput(
       this.file,
       [first, ...lines].map((line) => `${JSON.stringify(line)}\n`),
+      UPDATE,
     );
     const indices = new Map(study.configurations.map((one, index) => [configurationText(one), index]));
     // A repeated run has several lines, of which the last usable one counts.

@@ -14,7 +14,9 @@ import { exportFor } from '../../../harness/history/check-files.js';
 import { evidenceOf, checkHistory, knownModel } from '../../../harness/history/check-history.js';
 import { readHistoryText } from '../../../harness/history/history-text.js';
 import { nearest } from '../../../harness/nearest.js';
-import { checkOutputs, isCodeFile, writeAtomically } from '../../input/files/files.js';
+import { isCodeFile } from '../../input/files/files.js';
+import { checkOutputs } from '../../output/check-outputs.js';
+import { writeOutput } from '../../output/write-output.js';
 import { writeHistoryFile } from '../../input/files/history-file.js';
 import type { FormattedHistoryCheck, CheckFlags, Job } from '../pool/jobs.js';
 import { verdictProgram } from '../../input/files/page-html.js';
@@ -142,11 +144,11 @@ async function modelFor(written: string | undefined): Promise<string | AnyModel 
 async function writePictures(data: ReturnType<typeof evidenceOf>, { html, svg }: CheckFlags): Promise<void> {
   if (html !== undefined) {
     const { verdictPage } = await import('../../../analysis/report/html/pages/verdict-page.js');
-    writeAtomically(html, [verdictPage(data, verdictProgram())]);
+    writeOutput(html, [verdictPage(data, verdictProgram())], { kind: 'evidence' });
   }
   if (svg !== undefined) {
     const { evidenceSvg } = await import('../../../analysis/report/html/evidence-svg.js');
-    writeAtomically(svg, [evidenceSvg(data)]);
+    writeOutput(svg, [evidenceSvg(data)], { kind: 'evidence' });
   }
 }
 

@@ -3,7 +3,7 @@ import type { ExperimentRunReport } from '../../../analysis/report/json/reports.
 import { commandLine } from '../../../analysis/report/reproduce.js';
 import { readSettings } from '../../../harness/experiment/read-settings.js';
 import type { Experiment } from '../../../harness/index.js';
-import { writeAtomically } from '../../input/files/files.js';
+import { writeOutput } from '../../output/write-output.js';
 import type { Job } from '../pool/jobs.js';
 
 type RunJob = Extract<Job, { kind: 'run' }>;
@@ -34,7 +34,7 @@ export async function executeExperiment(
   if (job.htmlFile === undefined) return report;
   const { experimentPage } = await import('../../../analysis/report/html/pages/experiment-page.js');
   try {
-    writeAtomically(job.htmlFile, [experimentPage(report, experiment)]);
+    writeOutput(job.htmlFile, [experimentPage(report, experiment)], { kind: 'run page' });
     return { ...report, files: [job.htmlFile] };
   } catch (error) {
     // A write error must not lose the result, which may have taken a long time to compute.

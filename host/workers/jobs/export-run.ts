@@ -1,5 +1,4 @@
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../../base/errors.js';
 import { formatDuration } from '../../../engine/time.js';
@@ -11,7 +10,10 @@ import { nearest } from '../../../harness/nearest.js';
 import { choicesByKey, reproOfTrace } from '../../../analysis/diagnosis/repro/repro-of-trace.js';
 import { reproText } from '../../../analysis/diagnosis/repro/repro-text.js';
 import { readRepro, type Repro } from '../../../analysis/diagnosis/repro/repro.js';
-import { checkOutputs, isCodeFile, readText, shown, writeAtomically } from '../../input/files/files.js';
+import { isCodeFile, readText, shown } from '../../input/files/files.js';
+import { checkOutputPaths, sourceOutput } from '../../output/check-outputs.js';
+import { scratchFolder } from '../../output/output-records.js';
+import { writeOutput } from '../../output/write-output.js';
 import { isLesson } from '../../input/files/page-for.js';
 import { pngOf } from '../../input/files/png.js';
 import { checkTestName, testFileOf, writeTest } from '../../input/files/test-file.js';
@@ -56,10 +58,10 @@ export async function exportRun(
 ): Promise<void> {
   const { to, out } = flags;
   checkFlags(flags);
-  checkOutputs([out], [file]);
+  checkOutputPaths([out], [file]);
   const write = (text: string | readonly string[]): void => {
     if (out === undefined) for (const piece of [text].flat()) print(piece.trimEnd());
-    else writeAtomically(out, [text].flat());
+    else writeOutput(out, [text].flat(), sourceOutput(out, 'export'));
   };
   if (isLesson(file) || isCodeFile(file)) write(await teachingPage(file, to, onNote));
   else if (to === 'html') await writePage(file, out!, executor);
@@ -67,7 +69,9 @@ export async function exportRun(
   else if (to === 'test' && out !== undefined) await writeTest(out, await reproIn(file, executor));
   else if (to === 'test') write(await testFileOf(await reproIn(file, executor), 'failure.test.ts'));
   else if (BITMAPS.has(to))
-    writeAtomically(out!, await pngOf((await runAs(BITMAPS.get(to)!, file, flags, executor)) as string));
+    writeOutput(out!, await pngOf((await runAs(BITMAPS.get(to)!, file, flags, executor)) as string), {
+      kind: 'export',
+    });
   else write(await runAs(EXPORTS[to as keyof typeof EXPORTS], file, flags, executor));
 }
 
@@ -123,7 +127,7 @@ async function runAs(
   executor: Executor,
 ): Promise<string | readonly string[]> {
   if (!isRepro(file)) return traceAs(form, file, file, flags);
-  const folder = mkdtempSync(join(tmpdir(), 'splitbrain-'));
+  const folder = scratchFolder();
   const traceFile = join(folder, 'run.jsonl');
   try {
     await executor.submit({ ...QUIET_REPLAY, file, traceFile, traceLevel: 'states' });

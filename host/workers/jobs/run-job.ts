@@ -6,7 +6,7 @@ import { inMacrotask } from '../../../base/node/macrotask.js';
 import { runScenario, type RunOptions, type ScenarioRun, type Settings } from '../../../harness/index.js';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
 import { isIntroductionName } from '../../../scenarios/introductions.js';
-import { checkOutputs } from '../../input/files/files.js';
+import { checkOutputs } from '../../output/check-outputs.js';
 import { pageHtml } from '../../input/files/page-html.js';
 import type { LoadScenario } from '../../input/loading/load.js';
 import type { Job, JobResults } from '../pool/jobs.js';

@@ -31,7 +31,8 @@ import { traceLayout } from '../../../harness/run/trace-layout.js';
 import { modelOf } from '../../../harness/schema/scenario.js';
 import type { PageParts } from '../../../analysis/search/fuzz/page-parts.js';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
-import { withLineEnds, writeAtomically } from '../../input/files/files.js';
+import { withLineEnds } from '../../input/files/files.js';
+import { writeOutput } from '../../output/write-output.js';
 import { secretMask } from '../secret-settings.js';
 import { writeHistoryFile } from '../../input/files/history-file.js';
 import { pageHtml, verdictProgram } from '../../input/files/page-html.js';
@@ -175,15 +176,15 @@ export function writeOutputs(
   };
   attempt(outputs.traceFile, (file) => {
     const lines = writeTrace(header, run.result.trace!.events(), run.result.choices, footer);
-    writeAtomically(file, withLineEnds(lines));
+    writeOutput(file, withLineEnds(lines), { kind: 'trace' });
   });
   attempt(outputs.historyFile, (file) => writeHistoryFile(file, historyOfRun(run)));
   attempt(outputs.evidenceFile, (file) =>
-    writeAtomically(file, [mask(outputs.verdictPage!(evidenceOfRun(run), verdictProgram()))]),
+    writeOutput(file, [mask(outputs.verdictPage!(evidenceOfRun(run), verdictProgram()))], { kind: 'evidence' }),
   );
   attempt(outputs.htmlFile, (file) => {
     if (outputs.latencyPage !== undefined) {
-      writeAtomically(file, [mask(outputs.latencyPage(latenciesOfRun(run, reproduce)))]);
+      writeOutput(file, [mask(outputs.latencyPage(latenciesOfRun(run, reproduce)))], { kind: 'run page' });
       return;
     }
     // The visualizer reconstructs the history from the events.
@@ -193,7 +194,7 @@ export function writeOutputs(
     const opening = opensAt <= run.result.virtualTime && { opensWith: { view: 'stage', at: opensAt } };
     const record = { header, events: run.result.trace!.events(), footer, reproduce, ...parts, ...readOnly, ...opening };
     const pack = (text: string): string => deflateRawSync(mask(text)).toString('base64');
-    writeAtomically(file, mapped(embedLongRun(pageHtml(), record, pack), mask));
+    writeOutput(file, mapped(embedLongRun(pageHtml(), record, pack), mask), { kind: 'run page' });
   });
   if (files.length > 0 && nodeKindOf(run.scenario.protocol).recordedStates !== undefined)
     warn(`do not share or commit ${files.join(', ')}: the run has the credentials and data of your recorded tests`);

@@ -1,5 +1,6 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { serializeError } from './serialize-error.js';
+import { loggingKeptFiles } from '../../output/kept-files.js';
 import { executeCheck } from '../jobs/check-job.js';
 import { SHARED, type Job, type WorkerMessage } from './jobs.js';
 import { announcingKeys } from './announcing-keys.js';
@@ -14,11 +15,12 @@ import { threadId } from './thread-time.js';
 const { progress } = workerData as { readonly progress: Int32Array };
 const port = parentPort!;
 const post = (message: WorkerMessage): void => port.postMessage(message);
+const print = (text: string): void => post({ type: 'printed', text: `${text}\n` });
 
 Atomics.store(progress, SHARED.thread, threadId());
 watchOwnCode(progress, announcingKeys(post));
 port.on('message', (job: Extract<Job, { kind: 'check' }>) => {
-  executeCheck(job, () => Atomics.load(progress, SHARED.stop) === 1).then(
+  loggingKeptFiles(print, () => executeCheck(job, () => Atomics.load(progress, SHARED.stop) === 1)).then(
     (result) => post({ type: 'result', result }),
     (error: unknown) => post({ type: 'error', error: serializeError(error) }),
   );

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Worker } from 'node:worker_threads';
 import { UsageError } from '../../../base/errors.js';
 import type { Micros } from '../../../engine/time.js';
-import { partialName, removeAbandoned, removeIfExists } from '../../input/files/files.js';
+import { partialName, removeAbandoned, removeIfExists } from '../../output/partial-file.js';
 import { isStuck, type EndingThread } from './ending-thread.js';
 import { RunawayHandler, WorkerFailure, type Executor, type SubmitOptions } from './executor.js';
 import type { InThreadRunner } from './in-thread-runner.js';

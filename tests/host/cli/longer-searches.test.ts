@@ -16,3 +16,40 @@ it.each([
   const [first, second, third] = [await savedBy(short), await savedBy(long), await savedBy(short)];
   expect([second.equals(first), third.equals(second)]).toEqual([false, true]);
 });
+
+it.each([
+  {
+    // Both scenarios give the same file name.
+    long: 'fuzz a/b.yaml --runs 6',
+    short: 'fuzz a-b.yaml --runs 2',
+    extension: '.campaign',
+  },
+  {
+    long: 'explore raft/happy-path --bound requests=1 --states 2000',
+    short: 'explore raft/happy-path --bound requests=2 --states 200',
+    extension: '.checkpoint',
+  },
+])('another search keeps a longer $extension file under another name', async ({ long, short, extension }) => {
+  const place = new Workplace();
+  onTestFinished(() => place.remove());
+  for (const file of ['a/b.yaml', 'a-b.yaml'])
+    place.write(file, `{ name: a, summary: ${file}, protocol: abd, nodes: 3, until: 10ms }`);
+  await place.run(long.split(' '));
+  const name = `.splitbrain/${readdirSync(place.path('.splitbrain')).find((one) => one.endsWith(extension))}`;
+  const saved = readFileSync(place.path(name));
+  const kept = name.replace(extension, `.earlier${extension}`);
+  expect((await place.run(short.split(' '))).stderr).toContain(`which is kept in ${kept}`);
+  expect(readFileSync(place.path(kept)).equals(saved)).toBe(true);
+});
+
+it('a campaign of edited code is replaced, because nothing can resume it', async () => {
+  const place = new Workplace();
+  onTestFinished(() => place.remove());
+  for (const runs of ['4', '2']) {
+    place.write('a.yaml', `{ name: a, summary: ${runs} runs, protocol: abd, nodes: 3, until: 10ms }`);
+    await place.run(['fuzz', 'a.yaml', '--runs', runs]);
+  }
+  expect(readdirSync(place.path('.splitbrain')).filter((name) => name.endsWith('.campaign'))).toEqual([
+    'a-yaml.campaign',
+  ]);
+});

@@ -47,7 +47,7 @@ describe('an output file', () => {
       'names.mjs',
       `import { isMainThread, parentPort, Worker } from 'node:worker_threads';
        import { createJiti } from ${JSON.stringify(import.meta.resolve('jiti'))};
-       const files = ${JSON.stringify(fileURLToPath(new URL('../../../host/input/files/files.ts', import.meta.url)))};
+       const files = ${JSON.stringify(fileURLToPath(new URL('../../../host/output/partial-file.ts', import.meta.url)))};
        const { partialName } = await createJiti(files).import(files);
        const name = partialName('a.jsonl');
        if (!isMainThread) parentPort.postMessage(name);

@@ -80,8 +80,10 @@ test('the files of a recorded run, and those derived from them, are private to t
   ];
   for (const command of commands) place.spawn(command.split(' '));
   const files = readdirSync(place.path('out'));
-  const expected = ['run.jsonl', 'run.svg', 'junit.xml', expect.stringMatching(/\.campaign$/)];
+  const expected = ['page.html', 'run.jsonl', 'run.svg', 'junit.xml', expect.stringMatching(/\.campaign$/)];
   expect(files).toEqual(expect.arrayContaining(expected));
-  expect(files.filter((file) => modeOf(`out/${file}`) !== '600')).toEqual([]);
+  // The user's page is kept, and has nothing of the recording.
+  expect(files.filter((file) => modeOf(`out/${file}`) !== '600')).toEqual(['page.earlier.html']);
+  expect(readFileSync(place.path('out/page.earlier.html'), 'utf8')).toBe('an earlier page');
   expect(modeOf('ordinary.jsonl')).toBe(ordinaryMode);
 });

@@ -141,12 +141,12 @@ it('a period of loss is not skipped as steady', async () => {
   expect(high).toBeGreaterThan(full.mean);
 });
 
-it('a figure says that a long time with loss rests on samples, and the report what the copy of the log holds', async () => {
+it('a figure says that a long time with loss rests on samples, and the copy of the log has only the rows that were used', async () => {
   place.write('long.csv', 'source,target,start,end,owner\na,b,0,1,x\nb,c,86399,86400,x\na,c,5,6,y');
   const trace = 'trace: { file: long.csv, where: owner=x }\nnetwork: { loss: 0.0001 }';
-  const { trace: described } = await place.study(`${trace}\nprotocols: [raft]\n${LIGHT_LOAD}`);
+  await place.study(`${trace}\nprotocols: [raft]\n${LIGHT_LOAD}`);
   expect(place.output('figures/metric-downtime.svg').replaceAll(/<[^>]*>/g, ' ')).toMatch(
     /message\s+loss\s+is\s+estimated/,
   );
-  expect(described!.notes).toContain('a copy of the log in the output folder also has the 1 row outside `where`');
+  expect(place.output('study-inputs/long.csv')).toBe('source,target,start,end,owner\na,b,0,1,x\nb,c,86399,86400,x\n');
 });

@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { MISSING_CHECK, TO_DO } from '../../../../harness/check/to-do.js';
 import type { InitReport, Obstacle } from '../../../../analysis/report/json/init-report.js';
-import { checkFolder, shown } from '../../../input/files/files.js';
+import { shown } from '../../../input/files/files.js';
+import { checkFolder } from '../../../output/check-outputs.js';
 import { RunawayHandler, type Executor } from '../../../workers/pool/executor.js';
 import { diagnose } from '../diagnose.js';
 import { addressText, isLocal } from '../draft.js';

@@ -3,7 +3,8 @@ import { UsageError } from '../../../../base/errors.js';
 import type { MaelstromReport } from '../../../../analysis/report/json/maelstrom-report.js';
 import { fileLines } from '../../../../analysis/report/reproduce.js';
 import { traceFooter, traceHeader } from '../../../../harness/index.js';
-import { checkOutputs, writeAtomically } from '../../../input/files/files.js';
+import { checkOutputs } from '../../../output/check-outputs.js';
+import { writeOutput } from '../../../output/write-output.js';
 import { reportOf } from '../../../workers/jobs/report-of.js';
 import type { MaelstromTest } from '../../../workers/pool/jobs.js';
 import { nodeProgram } from './node-program.js';
@@ -52,7 +53,7 @@ export async function testInRealTime(test: MaelstromTest, host: RealTimeHost): P
     events: run.result.trace!.events(),
     footer: traceFooter(run),
   };
-  writeAtomically(htmlFile, realTimePage(record));
+  writeOutput(htmlFile, realTimePage(record), { kind: 'run page' });
   return { ...report, files: [...report.files, htmlFile] };
 }
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { basename, extname, join } from 'node:path';
 import { UsageError } from '../../../../base/errors.js';
 import { relativePath } from '../../../../base/node/native-paths.js';
-import { writeAtomically } from '../../../input/files/files.js';
+import { writeOutput } from '../../../output/write-output.js';
 import { nodeProgram } from './node-program.js';
 import type { MaelstromOptions } from './options.js';
 
@@ -28,7 +28,7 @@ ${fields.join('')}});
   const stem = basename(file, extname(file)).replaceAll(/[^\w-]/g, '_');
   const path = join(FOLDER, `${stem}-${createHash('sha256').update(text).digest('hex').slice(0, 8)}.mjs`);
   try {
-    writeAtomically(path, [text]);
+    writeOutput(path, [text], {});
     return path;
   } catch (error) {
     if (error instanceof UsageError) return undefined;

@@ -6,6 +6,7 @@ import { seriesFiles, sourceFiles } from '../../../input/loading/code-version.js
 import { pathOf, type FileReads } from '../../../input/loading/file-reads.js';
 import { PACKAGE_ROOT } from '../../../../base/node/package-root.js';
 import type { Study } from '../plan.js';
+import type { Excerpts } from './log-excerpts.js';
 
 /** The files on which a study's results depend. All paths are absolute. */
 export interface StudySources {
@@ -14,8 +15,10 @@ export interface StudySources {
   readonly descriptions: readonly string[];
   /** Those files, the code, the logs and whatever else the runs have read, without the files of packages. */
   readonly files: readonly string[];
-  /** The files that are neither code, scenarios nor logs, and that `include` does not list. They may hold secrets. */
+  /** The data files, and the logs without an excerpt, that `include` does not list. They may hold secrets. */
   readonly unlisted: readonly string[];
+  /** The texts that are published in place of the logs that `include` does not list. */
+  readonly excerpts: Excerpts;
   /** The entries of `include` that match no file. */
   readonly idleEntries: Study['include'];
   /** The scenarios that the study has written, if they name a protocol file. */
@@ -57,6 +60,7 @@ export function studySources(
   studyFile: string,
   programs: readonly string[],
   reads: FileReads,
+  excerpts: Excerpts,
 ): StudySources {
   const { scenarios, protocols, logs } = namedFiles(study, studyFile);
   const generated = new Set(study.replays?.flatMap(({ runs }) => runs.map(({ file }) => resolve(file))));
@@ -79,11 +83,13 @@ export function studySources(
     (file) => !named.includes(file) && !CODE_NAME.test(file) && !MANIFEST_NAME.test(basename(file)),
   );
   const lists = (entry: string, file: string): boolean => isInside(file, resolve(studyFile, '..', entry));
+  const isListed = (file: string): boolean => study.include.some(({ path }) => lists(path, file));
   return {
     studyFile: resolve(studyFile),
     descriptions,
     files,
-    unlisted: data.filter((file) => !study.include.some(({ path }) => lists(path, file))),
+    unlisted: files.filter((file) => (data.includes(file) || excerpts.get(file) === null) && !isListed(file)),
+    excerpts: new Map([...excerpts].filter(([file]) => !isListed(file))),
     idleEntries: study.include.filter(({ path }) => !files.some((file) => lists(path, file))),
     generated: protocols.length === 0 ? [] : [...generated],
     packages: packagesOf(used),

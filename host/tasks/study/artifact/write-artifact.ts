@@ -1,26 +1,21 @@
-import { createHash } from 'node:crypto';
-import { createReadStream, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
-import { pipeline } from 'node:stream/promises';
 import { parseDocument, visit } from 'yaml';
 import { jsonOr } from '../../../../checkers/values.js';
 import type { OmittedInput } from '../../../../analysis/report/json/study-report.js';
 import { shellWord } from '../../../../analysis/report/shell-words.js';
 import { relativePath } from '../../../../base/node/native-paths.js';
 import { inheritPrivacy, outputMode } from '../../../../base/node/private-output.js';
-import {
-  fileProblem,
-  isYaml,
-  removeIfExists,
-  shown,
-  textIfReadable,
-  writeAtomically,
-} from '../../../input/files/files.js';
+import { fileProblem, isYaml, shown, textIfReadable } from '../../../input/files/files.js';
+import { removeIfExists } from '../../../output/partial-file.js';
+import { writeOutput } from '../../../output/write-output.js';
+import { sha256Of } from '../../../input/loading/file-reads.js';
+import { hashIfReadable } from '../../../output/output-records.js';
+import { COPIED_MAX_BYTES } from './log-excerpts.js';
 import { CODE_NAME, isInside, type StudySources } from './study-sources.js';
 
-/** The folder with the copies. The output folder may be one of the user's, so this name is unlikely to be in use. */
+/** The folder with the copies. */
 const INPUTS_FOLDER = 'study-inputs';
-const COPIED_MAX_BYTES = 10_000_000;
 const OWNER_EXECUTES = 0o100;
 
 /** An input of a study. */
@@ -40,34 +35,34 @@ export interface StudyArtifact {
   readonly files: readonly ArtifactFile[];
 }
 
-/** Returns the files that an earlier study has copied to this folder, according to its manifest. */
-export function earlierCopies(folder: string): string[] {
+/** Returns the checksum of each file that an earlier study has copied to this folder, according to its manifest. */
+export function earlierCopies(folder: string): ReadonlyMap<string, string | undefined> {
   const manifest = jsonOr(textIfReadable(join(folder, 'manifest.json')) ?? '', null);
   const files = (manifest as { readonly artifact?: Partial<StudyArtifact> } | null)?.artifact?.files;
-  if (!Array.isArray(files)) return [];
-  return (files as readonly ArtifactFile[])
-    .flatMap(({ path, omitted }) => (omitted === undefined ? resolve(folder, String(path)) : []))
-    .filter((copy) => isInside(copy, resolve(folder, INPUTS_FOLDER)));
+  const copies = ((Array.isArray(files) ? files : []) as readonly ArtifactFile[])
+    .filter(({ omitted }) => omitted === undefined)
+    .map(({ path, sha256 }) => [resolve(folder, String(path)), sha256] as const);
+  return new Map(copies.filter(([copy]) => isInside(copy, resolve(folder, INPUTS_FOLDER))));
 }
 
 /**
  * Copies the inputs of a study to its output folder. The copies keep their positions relative to each other and to the
  * working directory, so imports and paths need no change.
  *
- * @param outdated the earlier copies, which are removed
+ * @param earlier the earlier copies, which are removed unless they have been edited
  * @throws UsageError if a file cannot be copied
  */
-export async function writeArtifact(
+export function writeArtifact(
   sources: StudySources,
   folder: string,
-  outdated: readonly string[],
-): Promise<{ readonly artifact: StudyArtifact; readonly omittedInputs: readonly OmittedInput[] }> {
-  const { studyFile, descriptions, files, unlisted, generated, packages } = sources;
+  earlier: ReadonlyMap<string, string | undefined>,
+): { readonly artifact: StudyArtifact; readonly omittedInputs: readonly OmittedInput[] } {
+  const { studyFile, descriptions, files, unlisted, excerpts, generated, packages } = sources;
   const copies = resolve(folder, INPUTS_FOLDER);
   // A study that is repeated into the folder of its own inputs leaves them where they are.
   const root = isInside(studyFile, copies) ? copies : rootOf(sources);
   const copyOf = (file: string): string => join(copies, isInside(file, root) ? relative(root, file) : basename(file));
-  if (root !== copies) for (const copy of outdated) if (!files.includes(copy)) removeIfExists(copy);
+  if (root !== copies) removeUnedited(earlier, files);
   for (const file of files) inheritPrivacy(statSync(file));
 
   const listed: ArtifactFile[] = [];
@@ -80,13 +75,13 @@ export async function writeArtifact(
     if (omitted === undefined) {
       const isDescription = isYaml(file) && descriptions.includes(file);
       const portable = isDescription ? withRelativePaths(file, files) : undefined;
-      if (copyOf(file) !== file) copyFile(file, copyOf(file), portable);
+      if (copyOf(file) !== file) copyFile(file, copyOf(file), portable ?? excerpts.get(file) ?? undefined);
       copied.add(file);
     } else {
       omittedInputs.push({ path: relativePath(dirname(studyFile), file), reason: omitted });
     }
     const checksum = omitted !== 'unavailable' && {
-      sha256: await sha256Of(omitted === undefined ? copyOf(file) : file),
+      sha256: sha256Of(omitted === undefined ? copyOf(file) : file),
     };
     listed.push({ path, ...checksum, ...(omitted && { omitted }) });
   }
@@ -95,7 +90,7 @@ export async function writeArtifact(
       const file = resolve(scenario, '..', written);
       return copied.has(file) && CODE_NAME.test(written) ? relativePath(dirname(scenario), copyOf(file)) : undefined;
     });
-    if (changed !== undefined) writeAtomically(scenario, [changed]);
+    if (changed !== undefined) writeOutput(scenario, [changed], { kind: 'study' });
   }
 
   const start = isInside(process.cwd(), root) ? copyOf(process.cwd()) : copies;
@@ -103,6 +98,11 @@ export async function writeArtifact(
   const word = (from: string, to: string): string => shellWord(relativePath(from, to));
   const study = `npx splitbrain study ${word(start, copyOf(studyFile))} --out ${word(start, resolve(folder, 'repeated'))}`;
   return { artifact: { command: `cd ${word(folder, start)} && ${study}`, packages, files: listed }, omittedInputs };
+}
+
+function removeUnedited(copies: ReadonlyMap<string, string | undefined>, inputs: readonly string[]): void {
+  for (const [copy, sha256] of copies)
+    if (!inputs.includes(copy) && hashIfReadable(copy) === sha256) removeIfExists(copy);
 }
 
 /** Returns the innermost folder that has all inputs, and also the working directory if their paths may start there. */
@@ -124,20 +124,14 @@ function whyOmitted(file: string, isUnlisted: boolean): ArtifactFile['omitted'] 
 
 /** Makes a copy that nobody can read who cannot read the original. */
 function copyFile(file: string, copy: string, text?: string): void {
+  let content: Uint8Array;
   try {
-    const content = text ?? readFileSync(file);
-    mkdirSync(dirname(copy), { recursive: true });
-    rmSync(copy, { force: true });
-    writeFileSync(copy, content, { mode: statSync(file).mode & (outputMode() | OWNER_EXECUTES) });
+    content = text === undefined ? readFileSync(file) : Buffer.from(text);
   } catch (error) {
     throw fileProblem(`cannot copy ${shown(file)} to`, shown(copy), error);
   }
-}
-
-async function sha256Of(file: string): Promise<string> {
-  const hash = createHash('sha256');
-  await pipeline(createReadStream(file), hash);
-  return hash.digest('hex');
+  const mode = statSync(file).mode & (outputMode() | OWNER_EXECUTES);
+  writeOutput(copy, content, { kind: 'study', mode, ...(text === undefined && { isCompressed: false }) });
 }
 
 /** An absolute path would lead from the copy back to the original. */

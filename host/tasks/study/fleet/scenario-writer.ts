@@ -10,7 +10,8 @@ import { configurationText } from '../../../../analysis/report/html/configuratio
 import { onOneLine } from '../../../../analysis/report/text/record-screen.js';
 import { relativePath } from '../../../../base/node/native-paths.js';
 import { catalogue } from '../../../../scenarios/index.js';
-import { shown, writeAtomically } from '../../../input/files/files.js';
+import { shown } from '../../../input/files/files.js';
+import { writeOutput } from '../../../output/write-output.js';
 import { isCode } from '../../../input/loading/load.js';
 import type { Deployment } from './deployment.js';
 import { clientsOf, locatedClients, nodeName, placedScenario } from './placed-scenario.js';
@@ -110,7 +111,9 @@ export class ScenarioWriter {
     for (let copy = 2; (this.written.get(path) ?? heading) !== heading; copy++)
       path = this.pathOf(prepared.plan, `${suffix}.${copy}`);
     if (!this.written.has(path))
-      writeAtomically(path, [heading, stringify(this.fieldsOf(prepared, members), { aliasDuplicateObjects: false })]);
+      writeOutput(path, [heading, stringify(this.fieldsOf(prepared, members), { aliasDuplicateObjects: false })], {
+        kind: 'study',
+      });
     this.written.set(path, heading);
     return path;
   }

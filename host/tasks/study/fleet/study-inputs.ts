@@ -3,28 +3,38 @@ import { getOrInsert } from '../../../../base/maps.js';
 import type { Latencies } from '../../../../analysis/failure-logs/latency/latencies.js';
 import { LatencyReader } from '../../../../analysis/failure-logs/latency/read-latencies.js';
 import type { FailureRecord } from '../../../../analysis/failure-logs/record.js';
-import { sumOf } from '../../../../harness/statistics.js';
+import { NAMED_FORMATS, TRACE_FORMATS } from '../../../../analysis/failure-logs/formats/formats.js';
+import { LatencyBuilder } from '../../../../analysis/failure-logs/latency/latency-builder.js';
+import { LATENCY_FORMATS } from '../../../../analysis/failure-logs/latency/latency-formats.js';
+import type { ReadOptions } from '../../../../analysis/failure-logs/read-options.js';
+import { TraceBuilder } from '../../../../analysis/failure-logs/trace-builder.js';
 import type { StudyTrace } from '../../../../analysis/report/json/study-report.js';
-import { many } from '../../../../analysis/report/text/layout.js';
 import { shown } from '../../../input/files/files.js';
 import { readRecordStreams } from '../../../input/files/record-file.js';
 import { InputFiles } from '../../import/input-files.js';
 import { readOptions, type ReadFlags } from '../../import/read-flags.js';
-import { someOf } from '../measured.js';
+import type { LogUse } from '../artifact/log-excerpts.js';
+import { usedTable } from '../artifact/used-table.js';
 import type { FleetPlan, LatencyTablePlan } from './trace-plan.js';
 
-/** Names the parts of a log that no result shows. Returns an empty string if there are none. */
-function unusedContents({ readings = [] }: FailureRecord): string {
-  const filtered = sumOf(readings, (reading) => reading.filtered);
-  const ignored = [...new Set(readings.flatMap((reading) => reading.ignored))];
-  const rows = filtered === 0 ? [] : [`the ${many(filtered, 'row')} outside --where`];
-  const columns = ignored.length === 0 ? [] : [`the ignored columns (${someOf(ignored)})`];
-  return [...rows, ...columns].join(' and ');
+/** Leaves out line numbers and the description of how a log was read, which differ for an excerpt. */
+function dataOf({ readings: _, remarks: __, ...data }: FailureRecord | Latencies): object {
+  return 'outages' in data
+    ? { ...data, outages: Array.from(data.outages, ({ line: ___, ...outage }) => outage) }
+    : data;
+}
+
+async function readTable(path: string, pieces: AsyncIterable<string>, options: ReadOptions): Promise<Latencies> {
+  const reader = new LatencyReader(shown(path), options);
+  for await (const piece of pieces) reader.take(piece);
+  return reader.finish();
 }
 
 /** Reads the traces and latency tables of a study, and keeps their checksums and the notes on how they were read. */
 export class StudyInputs {
   readonly notes = new Set<string>();
+  /** Each way in which a file was read, by the files and the options. */
+  readonly uses = new Map<string, LogUse>();
   private readonly traceFiles = new InputFiles([], true);
   private readonly latencyFiles = new InputFiles([], true);
   private readonly records = new Map<string, Promise<FailureRecord>>();
@@ -40,21 +50,33 @@ export class StudyInputs {
     const files = (trace.file ?? []).map((file) => resolve(this.studyFile, '..', file));
     const options = readOptions(trace as ReadFlags);
     const read = (): Promise<FailureRecord> => readRecordStreams(files, (file) => this.traceFiles.open(file), options);
-    const record = await getOrInsert(this.records, JSON.stringify([files, options]), read);
+    const key = JSON.stringify([files, options]);
+    const record = await getOrInsert(this.records, key, read);
+    const { format } = options;
+    const formats = format === undefined ? TRACE_FORMATS : NAMED_FORMATS.filter(({ name }) => name === format);
+    this.uses.set(key, {
+      files,
+      data: () => dataOf(record),
+      read: async (open) => dataOf(await readRecordStreams(files, open, options)),
+      table: (text) => usedTable(text, formats, (given) => new TraceBuilder(given), options),
+    });
     for (const { description, timeUnit } of record.readings ?? [])
       this.notes.add(`format: ${description}; time unit: ${timeUnit}`);
     for (const remark of record.remarks) this.notes.add(remark);
-    const unused = unusedContents(record);
-    if (unused !== '') this.notes.add(`a copy of the log in the output folder also has ${unused}`);
     return record;
   }
 
   async latencies(geography: LatencyTablePlan): Promise<Latencies> {
     const { file } = geography;
     const path = resolve(this.studyFile, '..', file);
-    const reader = new LatencyReader(shown(path), readOptions(geography as ReadFlags));
-    for await (const piece of this.latencyFiles.open(path)) reader.take(piece);
-    const latencies = reader.finish();
+    const options = readOptions(geography as ReadFlags);
+    const latencies = await readTable(path, this.latencyFiles.open(path), options);
+    this.uses.set(JSON.stringify([path, options]), {
+      files: [path],
+      data: () => dataOf(latencies),
+      read: async (open) => dataOf(await readTable(path, open(path), options)),
+      table: (text) => usedTable(text, LATENCY_FORMATS, ({ unit }) => new LatencyBuilder(unit), options),
+    });
     const { readings = [], remarks = [] } = latencies;
     for (const note of [...readings.map(({ timeUnit }) => timeUnit), ...remarks]) this.notes.add(`${file}: ${note}`);
     return latencies;

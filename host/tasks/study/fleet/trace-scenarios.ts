@@ -10,6 +10,7 @@ import { linkLanes } from '../../../../analysis/report/html/link-lanes.js';
 import type { Lane } from '../../../../analysis/report/html/plots/timeline-plot.js';
 import type { StudyTrace } from '../../../../analysis/report/json/study-report.js';
 import type { Task } from '../../task.js';
+import type { LogUse } from '../artifact/log-excerpts.js';
 import { choosePlacements } from '../estimator/strata.js';
 import { isRunError } from '../failed-runs.js';
 import type { Study } from '../plan.js';
@@ -43,6 +44,7 @@ export interface TraceScenarios {
   readonly summary: StudyTrace;
   /** The outages of the initial members of each configuration's placement, with its first seed. */
   readonly lanes: readonly (readonly Lane[])[];
+  readonly logUses: readonly LogUse[];
 }
 
 /**
@@ -107,7 +109,7 @@ export async function writeTraceScenarios(
     members: deployment.membersOf(replays[i]!.runs[0]!.placement),
   }));
   const notes = [...new Set(prepared.flatMap(notesOn)), ...unusedKeys(tracePlans)];
-  return { replays, ...describeTrace(examples, inputs, notes) };
+  return { replays, logUses: [...inputs.uses.values()], ...describeTrace(examples, inputs, notes) };
 }
 
 function replicasOf({ traits }: Prepared): Pick<Replay, 'replicas'> {
@@ -275,7 +277,7 @@ function describeTrace(
   examples: readonly Example[],
   inputs: StudyInputs,
   notes: readonly string[],
-): Omit<TraceScenarios, 'replays'> {
+): Pick<TraceScenarios, 'summary' | 'lanes'> {
   const deployments = [...new Set(examples.map(({ deployment }) => deployment))];
   const {
     name: exampleOf,

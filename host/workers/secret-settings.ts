@@ -23,6 +23,19 @@ export function secretMask(settings: Settings = {}): (text: string) => string {
   return (text) => maskUrls(patterns.reduce((masked, pattern) => masked.replace(pattern, MASK), text));
 }
 
+/** Masks the secrets in each string of some plain data. A format may shorten or encode a string, so this comes first. */
+export function withoutSecrets<Data>(data: Data, settings: Settings = {}): Data {
+  if (secretSettings(settings).length === 0) return data;
+  const mask = secretMask(settings);
+  const masked = (value: unknown): unknown => {
+    if (typeof value === 'string') return mask(value);
+    if (Array.isArray(value)) return value.map(masked);
+    if (typeof value !== 'object' || value?.constructor !== Object) return value;
+    return Object.fromEntries(Object.entries(value).map(([key, field]) => [mask(key), masked(field)]));
+  };
+  return masked(data) as Data;
+}
+
 function isSecretVariable(path: string): boolean {
   return isSecretName(VARIABLE.exec(path)?.[1] ?? '');
 }

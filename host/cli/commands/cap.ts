@@ -4,6 +4,7 @@ import { seedsFrom } from '../../tasks/campaign/seeds.js';
 import type { CapSettings } from '../../tasks/catalogue/cap.js';
 import { checkOutputs } from '../../output/check-outputs.js';
 import { writeOutput } from '../../output/write-output.js';
+import { secretMask } from '../../workers/secret-settings.js';
 import { capOpening, capScreen } from '../../../analysis/report/text/cap-screen.js';
 import type { CapAnswer } from '../../../scenarios/cap/cap.js';
 import { chosenProtocolOrScenario } from '../chosen-scenario.js';
@@ -75,7 +76,7 @@ export function addCap(program: Command, context: CommandContext, done: (code: E
       const { answers, reports, listing } = await measureStores(names, seeds, flags, options, printOpening);
       if (flags.html !== undefined) {
         const { capPage } = await import('../../../analysis/report/html/pages/cap-page.js');
-        writeOutput(flags.html, [capPage(reports, answers)], { kind: 'cap page' });
+        writeOutput(flags.html, [secretMask(flags.set)(capPage(reports, answers))], { kind: 'cap page' });
       }
       if (flags.json === true) terminal.out(JSON.stringify(listing, null, 2));
       else if (flags.brief !== true || !listing.control)

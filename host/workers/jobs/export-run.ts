@@ -20,6 +20,7 @@ import { checkTestName, testFileOf, writeTest } from '../../input/files/test-fil
 import { withBase, withLocatedScenario } from '../../input/files/scenario-location.js';
 import { linesOf, TextPieces } from '../../input/files/text-pieces.js';
 import type { Executor } from '../pool/executor.js';
+import { withoutSecrets } from '../secret-settings.js';
 import { looksLikeRepro } from './replay-job.js';
 import { shellWord } from '../../../analysis/report/shell-words.js';
 
@@ -146,7 +147,8 @@ function traceAs(
   { from = 0, until, part }: ExportFlags,
 ): string | readonly string[] {
   const { text, needsStates, needsParts, protocol } = form;
-  const model = buildRunModel(readTrace(linesOf(new TextPieces(trace))));
+  const recorded = readTrace(linesOf(new TextPieces(trace)));
+  const model = buildRunModel(withoutSecrets(recorded, recorded.header.settings));
   const { header } = model.record;
   if (needsParts === true && model.parts.length === 0)
     throw new UsageError(

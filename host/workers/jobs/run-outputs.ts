@@ -33,7 +33,7 @@ import type { PageParts } from '../../../analysis/search/fuzz/page-parts.js';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
 import { withLineEnds } from '../../input/files/files.js';
 import { writeOutput } from '../../output/write-output.js';
-import { secretMask } from '../secret-settings.js';
+import { secretMask, withoutSecrets } from '../secret-settings.js';
 import { writeHistoryFile } from '../../input/files/history-file.js';
 import { pageHtml, verdictProgram } from '../../input/files/page-html.js';
 import type { RunOutputs } from '../pool/jobs.js';
@@ -178,7 +178,7 @@ export function writeOutputs(
     const lines = writeTrace(header, run.result.trace!.events(), run.result.choices, footer);
     writeOutput(file, withLineEnds(lines), { kind: 'trace' });
   });
-  attempt(outputs.historyFile, (file) => writeHistoryFile(file, historyOfRun(run)));
+  attempt(outputs.historyFile, (file) => writeHistoryFile(file, withoutSecrets(historyOfRun(run), settings)));
   attempt(outputs.evidenceFile, (file) =>
     writeOutput(file, [mask(outputs.verdictPage!(evidenceOfRun(run), verdictProgram()))], { kind: 'evidence' }),
   );

@@ -19,7 +19,10 @@ export interface CommandRow {
 export const SETTINGS = '--set env.DATABASE_URL=postgres://ann:CANARY-url@db/shop --set env.API_KEY=CANARY-setting';
 export const ENVIRONMENT = { UNRELATED_TOKEN: 'CANARY-environment', SPLITBRAIN_REDIS_PASSWORD: 'CANARY-pool' };
 
-const RUN = `run crash.yaml ${SETTINGS}`;
+/** A scenario of handlers has no environment, but any setting may hold a URL. */
+const URL_SETTING = '--set summary=postgres://ann:CANARY-url@db/shop';
+
+const RUN = `run store.yaml ${SETTINGS}`;
 const PAIRS = `shop.yaml -n 1 --no-shrink ${SETTINGS}`;
 const MAELSTROM = 'maelstrom test -w echo --bin echo.cjs --node-count 1 --time-limit 1';
 /** An empty submission is graded without a process of its own. */
@@ -38,8 +41,8 @@ export const ROWS: readonly CommandRow[] = [
   { of: 'run', line: RUN, output: '.splitbrain/last-run.json' },
   flag('run --trace', RUN, 'run.jsonl'),
   flag('run --html', RUN, 'run.html'),
-  flag('run --history', `run store.yaml ${SETTINGS}`, 'run.edn'),
-  flag('run --evidence', `run store.yaml ${SETTINGS}`, 'evidence.html'),
+  flag('run --history', RUN, 'run.edn'),
+  flag('run --evidence', RUN, 'evidence.html'),
   flag('fuzz --out', `fuzz crash.yaml -n 1 ${SETTINGS}`, 'fuzzed'),
   flag('fuzz --junit', `fuzz crash.yaml -n 1 --no-shrink ${SETTINGS}`, 'junit.xml'),
   flag('fuzz --html', `fuzz ${PAIRS}`, 'pairs.html'),
@@ -56,6 +59,7 @@ export const ROWS: readonly CommandRow[] = [
   flag('shrink --out', 'shrink repro.json --runs 2', 'shrunk.yaml', { refusesEdit: true }),
   flag('shrink --test', 'shrink repro.json --runs 2', 'shrunk.test.ts', { refusesEdit: true }),
   flag('export --out', 'export repro.json --to svg', 'export.svg'),
+  flag('export --out', 'export run.jsonl --to perfetto', 'export.json'),
   flag('export --out', 'export repro.json --to html', 'export.html'),
   flag('export --out', 'export repro.json --to test', 'export.test.js', { refusesEdit: true }),
   flag('check --html', CHECK, 'check.html'),
@@ -65,8 +69,8 @@ export const ROWS: readonly CommandRow[] = [
   { of: 'verify', line: `verify crash.yaml -n 1 ${SETTINGS}` },
   { of: 'mutate', line: 'mutate cell.yaml -n 1 --kinds negate' },
   { of: 'zoo', line: 'zoo counts-votes-not-voters --budget 1 --campaigns 1 --no-shrink' },
-  flag('cap --html', 'cap cell.yaml -n 1', 'cap.html'),
-  flag('capacity --plot', 'capacity load.yaml -n 1 --max-rate 10', 'capacity.svg'),
+  flag('cap --html', `cap cell.yaml -n 1 ${URL_SETTING}`, 'cap.html'),
+  flag('capacity --plot', `capacity load.yaml -n 1 --max-rate 10 ${URL_SETTING}`, 'capacity.svg'),
   { of: 'study', line: 'study fleet.yaml', output: 'fleet' },
   flag('study --out', 'study sweep.yaml', 'swept'),
   flag('import --out', 'import log.csv --where customer=public --unit s --nodes 3', 'log.yaml', { refusesEdit: true }),
@@ -105,8 +109,9 @@ const FILES: Readonly<Record<string, string>> = {
       setTimeout(() => response.end(String((n = before + 1))), 5);
     }).listen(80);`,
   'client.cjs': `exports.pay = () => fetch('http://web/').then((response) => response.text());`,
-  'reader.cjs': `exports.read = async () => process.env.API_KEY;`,
-  'store.yaml': `{ name: store, summary: x, nodes: [web], until: 50ms, programs: ./shop.cjs, client: ./reader.cjs,
+  'store.cjs': `require('http').createServer((_, response) => response.end(process.env.API_KEY)).listen(80);`,
+  'reader.cjs': `exports.read = () => fetch('http://web/').then((response) => response.text());`,
+  'store.yaml': `{ name: store, summary: x, nodes: [web], until: 100ms, programs: ./store.cjs, client: ./reader.cjs,
     clients: { ${READS} }, check: { consistency: linearizable, model: register } }`,
   'shop.yaml': `{ name: shop, summary: x, nodes: [web], until: 100ms, programs: ./shop.cjs, client: ./client.cjs,
     clients: { count: 2, operations: [{ request: pay, args: {} }] }, check: { consistency: linearizable, model: self } }`,

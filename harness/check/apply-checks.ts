@@ -1,6 +1,6 @@
 import { extended } from '../../base/objects.js';
 import { hasUnrepairedFault } from '../faults/unrepaired-faults.js';
-import type { RunResult, Violation, NotChecked } from '../../engine/index.js';
+import type { RunResult, Violation } from '../../engine/index.js';
 import { isComposed } from '../../engine/layout/parts-of.js';
 import { addedBy, type Added } from './added.js';
 import { beforeFinalReads, needsQuietPeriod } from '../description/final-reads.js';
@@ -18,8 +18,7 @@ import { whyUnchecked } from './undecided.js';
 import { NO_BUG, type Scenario } from '../schema/scenario.js';
 import type { OnlineFindings, Watch } from './watch.js';
 import { type JudgedRun, type RunOptions } from './scenario-run.js';
-
-const MEASURED = 'history is "measured", so operations and events are not kept';
+import { whyUnmeasured } from './unmeasured-checks.js';
 
 type EndedWatch = Pick<Watch, 'events' | 'findings'> & Partial<Pick<Watch, 'hasRecovered'>>;
 
@@ -132,11 +131,9 @@ function whyUnfinished({ result, isComplete }: FinishedRun, results: readonly Ch
 /** Lists the checks that `history: measured` has removed. They remain in the input, and their names need no parsing. */
 function unmeasuredChecks(scenario: Scenario): CheckCoverage[] {
   if (scenario.history !== 'measured') return [];
-  return namesOfChecks({ ...scenario, ...scenario.input } as Scenario).map((name) => optional(name, MEASURED));
-}
-
-export function isUnmeasuredCheck({ reason }: NotChecked): boolean {
-  return reason === MEASURED;
+  return namesOfChecks({ ...scenario, ...scenario.input } as Scenario).map((name) =>
+    optional(name, whyUnmeasured(scenario.notChecked)),
+  );
 }
 
 function stallsOf({ scenario, result, workload, recoveryFrom }: FinishedRun): Stall[] {

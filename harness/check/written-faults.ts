@@ -5,15 +5,21 @@ import type { Fault, IdleFault, RunResult } from '../../engine/index.js';
 import { didYouMean } from '../nearest.js';
 import type { Scenario } from '../schema/scenario.js';
 import { labelsHint } from '../wording/program-notes.js';
-import type { CheckCoverage } from './coverage.js';
 
 const WRITTEN = 'the written ';
+
+/** The reason is null if the fault or the strategy has taken effect. */
+interface WrittenCoverage {
+  readonly check: string;
+  readonly reason: string | null;
+  readonly isRequired: false;
+}
 
 /**
  * Says for each of a scenario's own faults whether a run has injected it. An explicit plan has no entries, because its
  * faults were drawn.
  */
-export function writtenFaultCoverage({ faults = [], plan }: Scenario, result: RunResult): CheckCoverage[] {
+export function writtenFaultCoverage({ faults = [], plan }: Scenario, result: RunResult): WrittenCoverage[] {
   if (faults.length === 0 || plan !== undefined || result.ending === 'violation') return [];
   const idle = neverInjected(result);
   return faults.map((fault, i) => {
@@ -24,13 +30,13 @@ export function writtenFaultCoverage({ faults = [], plan }: Scenario, result: Ru
 }
 
 /** Returns the entry for a strategy that `swarm.strategies` names. */
-export function writtenStrategyCoverage(name: string, hasApplied: boolean): CheckCoverage {
+export function writtenStrategyCoverage(name: string, hasApplied: boolean): WrittenCoverage {
   const reason = hasApplied ? null : 'it found nothing to try in this system; remove it from swarm.strategies';
   return { check: `${WRITTEN}strategy ${name}`, reason, isRequired: false };
 }
 
 /** True for the entry of a fault or a strategy that the scenario asks for. */
-export function isWritten({ check }: Pick<CheckCoverage, 'check'>): boolean {
+export function isWritten({ check }: { readonly check: string }): boolean {
   return check.startsWith(WRITTEN);
 }
 

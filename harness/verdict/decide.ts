@@ -25,14 +25,14 @@ export function decide(collected: RunEvidence, policy: Policy = {}): ScenarioRun
 
 /** Decides a run again, after a repetition has shown a further violation. That one names the failure. */
 export function failedWith(run: RunEvidence, violation: Violation): ScenarioRun {
-  return decide({ ...run, violations: [violation, ...run.violations] }, { warnings: false });
+  return decide({ ...run, violations: [violation, ...run.violations] });
 }
 
 /** One step can break several invariants, and one history several rules of its check. */
 function isSameFailure(a: Violation, b: Violation): boolean {
   if (a.property === b.property) return true;
   if (a.evidence !== undefined) return b.evidence !== undefined && a.part === b.part;
-  return a.event !== undefined && a.event === b.event;
+  return a.event !== undefined && b.event !== undefined && a.time === b.time && a.node === b.node;
 }
 
 /** Moves the findings that fail the run from its warnings to its violations. */

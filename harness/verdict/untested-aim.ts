@@ -1,5 +1,5 @@
 import type { NotChecked } from '../../engine/index.js';
-import { isUnmeasuredCheck } from '../check/apply-checks.js';
+import { isUnmeasuredCheck } from '../check/unmeasured-checks.js';
 import { isDisabledBug } from '../check/disabled-bug.js';
 import { isIgnoredField } from '../check/ignored-fields.js';
 import { isUnchangedMembership } from '../check/membership-coverage.js';

@@ -16,6 +16,8 @@ import { beforeFinalReads } from '../description/final-reads.js';
 
 /** The kinds of warning that can be defects, if the continuation leaves no doubt. */
 const ENDLESS: readonly (WarningKind | undefined)[] = ['stall', 'hang', 'chatter'];
+/** A lossy network can defeat a few attempts in a row, but not this many. */
+const VAIN_ATTEMPTS_MIN = 20;
 /** With this many changes between the nodes that answer, serving is no duty of a single leader. */
 const ALTERNATIONS_MIN = 4;
 
@@ -83,7 +85,7 @@ function waitsIn(warnings: readonly Warning[], findings: Findings): Violation[] 
 function unansweredRequest({ kind, node }: Warning, findings: Findings): string | undefined {
   const { run, outstanding, trouble } = findings;
   if (kind === 'stall')
-    return outstanding.silences(trouble).find((silence) => silence.party === node && isDead(silence, findings))
+    return outstanding.silences(trouble).find((silence) => silence.party === node && isForGood(silence, findings))
       ?.request;
   if (kind !== 'hang') return undefined;
   const overdue = outstanding.overdue(trouble).find((operation) => operation.node === node);
@@ -97,16 +99,22 @@ function unansweredRequest({ kind, node }: Warning, findings: Findings): string 
   )?.request;
 }
 
+/** True if a party's requests time out, and either no node answers them, or only a node that should has fallen silent. */
+function isForGood(silence: PartySilence, { run, trouble, probes }: Findings): boolean {
+  const { request, party, attempts } = silence;
+  const last = trouble.unknown.findLast((one) => one.request === request && [one.node, one.client].includes(party));
+  if (last?.error !== TIMED_OUT || answersTooLate(run)) return false;
+  return probes.servedAt.has(request) ? isDeadNode(silence, run) : attempts >= VAIN_ATTEMPTS_MIN;
+}
+
 /**
  * True for a node that used to answer, and has fallen silent while its peers take turns in answering. A former leader may
  * ignore clients by design, and so may a node that is no longer a member.
  */
-function isDead(silence: PartySilence, { run: { scenario, result }, trouble }: Findings): boolean {
-  const { request, party, isClient, hasAnswered, attempts, since } = silence;
+function isDeadNode(silence: PartySilence, { scenario, result }: JudgedRun): boolean {
+  const { request, isClient, hasAnswered, attempts, since } = silence;
   if (isClient || !hasAnswered || attempts < FAILURES_MIN) return false;
   if ((scenario.membership ?? scenario.standby) !== undefined) return false;
-  const last = trouble.unknown.findLast((outcome) => outcome.request === request && outcome.node === party);
-  if (last?.error !== TIMED_OUT) return false;
   const from = Math.max(since, result.quietSince);
   const answers = result.history.filter((event) => event.f === request && event.time > from && isServed(event));
   return answers.filter(({ node }, i) => i > 0 && node !== answers[i - 1]!.node).length >= ALTERNATIONS_MIN;

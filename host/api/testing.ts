@@ -27,6 +27,7 @@ import { warnOfLimits } from './test-support/warn-of-limits.js';
 import { applySettings } from '../input/loading/apply-settings.js';
 import { runsOfTest } from '../../analysis/search/fixes/fix-budget.js';
 import { originOf } from '../../analysis/diagnosis/repro/origin.js';
+import { exploredProperties } from '../../harness/check/explored-run.js';
 
 export { ScenarioFailure } from './test-support/scenario-failure.js';
 export type { ExplorationOptions } from './test-support/exploration-test.js';
@@ -177,6 +178,8 @@ function checkRun(scenario: Scenario, run: OneRun, page: string | undefined, cal
 }
 
 function defaultRuns({ protocol }: Scenario, repro: Repro): number {
+  // Only an exploration checks these, so further seeds could confirm nothing.
+  if (repro.explored !== undefined && exploredProperties(protocol).includes(repro.property!)) return 1;
   return runsOfTest(nodeKindOf(protocol).needsMacrotask, originOf(repro));
 }
 

@@ -42,8 +42,8 @@ it('lists the ready-made checks as checked for the fixed library', async () => {
       'State Machine Safety',
       'Apply Order',
       'Acknowledged Writes',
-      'Term Order',
-      'Single Vote',
+      'terms',
+      'votes',
     ]),
   );
 });

@@ -48,7 +48,7 @@ export function commandsOf(fence: Fence): string[] {
 }
 
 /**
- * Defines a test that runs the block's command. If a shown line starts with ✗, it must exit with 1; otherwise 0.
+ * Defines a test that runs the block's command. It must exit with 1 if a shown line starts with ✗, with 3 for ?, and otherwise with 0.
  *
  * @param outputs receives the output by its command line, for further checks
  */
@@ -60,7 +60,8 @@ export function itMatchesShownOutput(fence: Fence, place: Workplace, outputs?: M
       const { output, status } = await splitbrain(prompt.slice(PROMPT.length), place);
       outputs?.set(prompt.slice('$ '.length), output);
       expect(missing(shown, output), output).toEqual([]);
-      expect(status).toBe(shown.some((line) => line.trimStart().startsWith('✗')) ? 1 : 0);
+      const hasSign = (sign: string): boolean => shown.some((line) => line.trimStart().startsWith(sign));
+      expect(status).toBe(hasSign('✗') ? 1 : hasSign('? ') ? 3 : 0);
     });
   }
 }

@@ -79,7 +79,7 @@ export function searchSentence(search: Counts, property: string): string {
     const passed = `${many(seedsPassed, 'seed')} passed, and ${grouped(seedsNeeded)} are needed`;
     return `undecided: there is ${notFound}, but that is too little to confirm a fix: ${passed}`;
   }
-  if (search.outsideState === undefined && search.notChecked.length === 0) return `the failure is gone: ${notFound}`;
+  if (fixVerdict(search) === 'ok') return `the failure is gone: ${notFound}`;
   return `undecided: there is ${notFound}, but ${openPoint(search, 'campaign') ?? 'a gap could hide the failure'}`;
 }
 

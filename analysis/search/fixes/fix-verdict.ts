@@ -1,6 +1,7 @@
 import type { NotChecked } from '../../../engine/index.js';
 import type { RunVerdict } from '../../../harness/check/scenario-run.js';
 import type { FixResult } from './confirm-fix.js';
+import { OUTSIDE_STATE } from '../../../harness/instances/outside-state.js';
 
 interface FixEvidence {
   readonly result: FixResult['result'];
@@ -10,9 +11,14 @@ interface FixEvidence {
   readonly outsideState?: object | undefined;
 }
 
+/** Some code cannot be given separate modules. A campaign passes with that gap too. */
+function mayHideFailure({ check }: NotChecked): boolean {
+  return check !== OUTSIDE_STATE;
+}
+
 /** Decides the outcome of the search for a repro's failure. A fix that it has not confirmed is undecided. */
 export function fixVerdict({ result, failures, notChecked, interrupted, outsideState }: FixEvidence): RunVerdict {
   if (result === 'found' || failures.length > 0) return 'violation';
-  const hasDoubt = interrupted === true || notChecked.length > 0 || outsideState !== undefined;
+  const hasDoubt = interrupted === true || notChecked.some(mayHideFailure) || outsideState !== undefined;
   return result === 'gone' && !hasDoubt ? 'ok' : 'undecided';
 }

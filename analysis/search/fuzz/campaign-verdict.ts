@@ -10,6 +10,8 @@ export interface CampaignEvidence extends PassedEvidence {
   readonly undecided: number;
   /** True if a check that the scenario requires could not have failed in any run. */
   readonly lacksRequiredCheck?: true | undefined;
+  /** The number of runs that failed with a known cause. */
+  readonly setAside?: number | undefined;
   readonly interrupted?: boolean | undefined;
   readonly missing?: readonly string[] | undefined;
 }
@@ -32,6 +34,7 @@ function whyIncomplete(evidence: CampaignEvidence): string | undefined {
   if (missing.length > 0) return 'some shards are missing';
   if (interrupted) return 'the campaign was interrupted';
   if (!areFewUndecided(undecided, runs)) return 'too many runs have no verdict';
+  if (evidence.setAside === runs) return 'every run failed with a known cause';
   if (lacksRequiredCheck) return undecided > 0 ? 'some runs have no verdict' : 'a check could not have failed';
   return undefined;
 }

@@ -5,7 +5,7 @@ import { basename, dirname, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { toolActivity } from '../../../base/node/tool-activity.js';
 import { isYaml } from '../files/files.js';
-import { sourceFiles } from './code-version.js';
+import { importedFiles } from './imported-files.js';
 import { COMPILE_CACHE } from './compile-cache.js';
 import { agree, DETAIL, fingerprint, portableName, type FileReads } from './file-reads.js';
 import { isCode } from './load.js';
@@ -67,7 +67,7 @@ export class ReadRecorder {
   }
 
   private sharedRecord(files: readonly string[]): Map<string, string> | undefined {
-    const names = [...sourceFiles(files).keys()].map((file) => portableName(file) ?? '');
+    const names = [...importedFiles(files).keys()].map((file) => portableName(file) ?? '');
     const prefix = `[${JSON.stringify(this.cwd)},`;
     return [...this.records].find(([key, one]) => key.startsWith(prefix) && names.some((name) => one.has(name)))?.[1];
   }

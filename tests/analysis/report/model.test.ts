@@ -14,6 +14,7 @@ import { readRun } from '../../../visualizer/source/read-run.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 import { recordedRun, recordedSimulation, staleRead } from '../../visualizer/recorded-run.js';
 import { runModelOf } from './run-model-of.js';
+import { withFaultAction } from '../../../engine/trace/old-fault-sentences.js';
 
 const record = recordedRun();
 
@@ -132,16 +133,17 @@ describe('messages', () => {
 });
 
 describe('faults', () => {
-  const fault = (id: number, name: string, why: string, note: Partial<FaultNote> = {}): TraceEvent => ({
-    id,
-    time: id,
-    kind: 'fault',
-    node: null,
-    cause: 0,
-    name,
-    why,
-    body: { fault: id, family: 'partition', nodes: [], ...note },
-  });
+  const fault = (id: number, name: string, why: string, note: Partial<FaultNote> = {}): TraceEvent =>
+    withFaultAction({
+      id,
+      time: id,
+      kind: 'fault',
+      node: null,
+      cause: 0,
+      name,
+      why,
+      body: { fault: id, family: 'partition', nodes: [], ...note },
+    });
 
   it('last until they end or are undone, or are instantaneous', () => {
     const events: TraceEvent[] = [

@@ -25,7 +25,7 @@ const counter = defineProtocol<Counter>({
 function counting(fields: object): Scenario {
   const clients = { count: 2, operations: [{ request: 'add' }], target: 'random', think: '1ms' };
   const about = { name: 'counter', summary: 'A counter.', protocol: counter, nodes: 2, until: '300ms' };
-  return defineScenario({ ...about, clients, ...fields } as never);
+  return defineScenario({ ...about, clients, swarm: { strategies: 'as-written' }, ...fields } as never);
 }
 
 function tallyOf(scenario: Scenario, seeds: readonly number[]): CampaignTally {

@@ -70,7 +70,7 @@ const briefly = (fault, repair) => [
 
 describe.each([
   ['letters for names', { nodes: LETTERS, swarm: { permanent: LETTERS } }, { failure: 'progress' }],
-  ['letters, and no claim', { nodes: LETTERS, swarm: {} }, { warning: expect.stringContaining('stay down') }],
+  ['letters, and no claim', { nodes: LETTERS, swarm: {} }, { failure: 'progress' }],
   ['stop and start', { faults: briefly('stop', 'start'), swarm: { permanent: true } }, { failure: 'progress' }],
   ['crash and start', { faults: briefly('crash', 'start'), swarm: { permanent: true } }, { failure: 'progress' }],
 ])('five nodes with %s', (_, fields, report) => {

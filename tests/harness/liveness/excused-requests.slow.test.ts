@@ -44,10 +44,10 @@ describe.each([
   { name: 'topics', seeds: ['4', '25'] },
   { name: 'maintenance', seeds: ['4', '82'] },
   { name: 'licence', seeds: ['4'] },
-  { name: 'buffers', seeds: ['8'] },
-  { name: 'feed', seeds: ['1', '471'] },
+  { name: 'buffers', seeds: ['8'], allowStuck: [{ request: 'write' }] },
+  { name: 'feed', seeds: ['1', '471'], allowStuck: [{ request: 'watch' }] },
   { name: 'auction', seeds: ['1'] },
-  { name: 'barrier', seeds: ['1', '13'] },
+  { name: 'barrier', seeds: ['1', '13'], allowStuck: [{ request: 'arrive' }] },
   { name: 'mutex', seeds: ['1'], allowStuck: [{ request: 'acquire' }] },
   { name: 'vault', seeds: ['1'], allowStuck: [{ refusal: 'sealed' }] },
 ])('the server $name', ({ name, seeds, allowStuck }) => {
@@ -141,15 +141,20 @@ describe('a request that depends on a scripted one', () => {
 });
 
 describe('a request that also waits without faults', () => {
-  it('is a warning with the line to add, which a strict scenario forbids', () => {
-    expect(judged(buffers).warnings[0].message).toMatch(/or a deadlock; .*allowStuck: \[{ request: "write" }]$/);
+  it('fails with the line to add, which settles it', () => {
+    const [{ message, details }] = judged(buffers).violations;
+    expect([message, details.at(-1)]).toEqual([
+      expect.stringMatching(/or a deadlock$/),
+      'allowStuck: [{ request: "write" }]',
+    ]);
+    expect(propertiesOf(judged(buffers, { allowStuck: [{ request: 'write' }] }))).toEqual([]);
     expect(propertiesOf(judged(buffers, { strict: ['stall'] }))).toEqual(['strict/stall']);
   });
 
   it('does not hide another key that hangs', () => {
     const write = (node, request) => void (request.args.key !== 'x' && buffers.protocol.onRequest.write(node, request));
     const { violations } = judged(broken(buffers, { write }), { faults: [crash('1s')] });
-    expect(violations).toMatchObject([{ message: expect.stringMatching(/^write of key x/) }]);
+    expect(violations[0].message).toMatch(/^write of key x(?!.*without faults)/);
   });
 
   it('fails if the whole service stops with it, even after progress was met', () => {
@@ -170,13 +175,18 @@ describe('a request that also waits without faults', () => {
       },
     });
     const clients = { count: 3, keys: 3, timeout: '100ms', operations: [{ request: 'write' }] };
-    for (const seed of ['1', '2', '3', '4'])
-      expect(judged(buffers, { protocol, clients, faults: [crash('1ms')] }, seed).violations).toEqual([]);
+    for (const seed of ['1', '2', '3', '4']) {
+      const { violations } = judged(buffers, { protocol, clients, faults: [crash('1ms')] }, seed);
+      expect(violations).toMatchObject([{ message: expect.stringContaining('also waits without faults') }]);
+    }
   });
 
   it('may keep the clients busy for the whole limit', () => {
     const operations = [{ request: 'arrive', ifUnknown: 'continue', then: [{ request: 'status' }] }];
-    const run = judged(barrier, { clients: { count: 1, timeout: '1500ms', operations } });
+    const run = judged(barrier, {
+      clients: { count: 1, timeout: '1500ms', operations },
+      allowStuck: [{ request: 'arrive' }],
+    });
     expect(run).toMatchObject({ verdict: 'ok', progress: { unjudged: expect.stringMatching(/^the clients spent/) } });
   });
 

@@ -88,8 +88,8 @@ it("applies a repro's setting of the modules", () => {
   expect(printed['exported']).toMatch(/^ScenarioFailure: .*reused/s);
 });
 
-it('warns of a difference that violates nothing', () => {
-  expect(printed['harmless']).toMatch(/^! tickets: .*issued \(harmless\.mjs:2\)/);
+it('fails as undecided for a difference that violates nothing', () => {
+  expect(printed['harmless']).toMatch(/^ScenarioFailure: \? tickets [^]*issued \(harmless\.mjs:2\)/);
 });
 
 it.each(['inline', 'oneRun'])('says that the test "%s" has not separated the modules', (name) => {

@@ -75,7 +75,7 @@ it('does not call a campaign clean if all its failures were set aside', async ()
   const { stdout } = await fuzz(
     `--runs 2 --out none ${whole.causes.map(({ repro }) => `--set-aside ${repro}`).join(' ')}`,
   );
-  expect(stdout).toMatch(/^! two\.mjs .* 0 failures, 2 set aside\n/);
+  expect(stdout).toMatch(/^\? two\.mjs .* 0 failures, 2 set aside, undecided: every run/);
   expect(stdout).toContain('known causes');
 });
 
@@ -89,7 +89,7 @@ it('names the line in a package that threw an error of a socket', async () => {
   place.write('n2.cjs', `setTimeout(() => require('link')('n1').end('hello'), 10);`);
   place.write(
     'link.yaml',
-    '{ name: link, summary: A reset., nodes: 2, until: 1s, programs: { n1: n1.cjs, n2: n2.cjs } }',
+    '{ name: link, summary: A reset., nodes: 2, until: 1s, swarm: { strategies: as-written }, programs: { n1: n1.cjs, n2: n2.cjs } }',
   );
   const { stdout } = await place.run(['fuzz', 'link.yaml', '--runs', '1']);
   expect(stdout).toMatch(/node_modules\/link\/index\.js:2 +throws at n2\n.*throw error;/);

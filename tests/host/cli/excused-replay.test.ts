@@ -1,5 +1,6 @@
 import { afterAll, expect, it } from 'vitest';
 import { Workplace } from './workplace.js';
+import { RUNTIME_VERSION } from '../../../harness/stored/runtime-version.js';
 
 const place = new Workplace();
 afterAll(() => place.remove());
@@ -13,7 +14,15 @@ function replay(handlers: string, fields: object, plan: object) {
      const protocol = defineProtocol({ name: 'a', ${handlers} });
      export const scenario = defineScenario({ protocol, ...${JSON.stringify(scenario)} });`,
   );
-  const repro = { format: 'splitbrain-repro', version: 1, scenario: 'a', file, seed: '1', property: 'progress' };
+  const repro = {
+    format: 'splitbrain-repro',
+    version: 1,
+    scenario: 'a',
+    file,
+    seed: '1',
+    property: 'progress',
+    runtimeVersion: RUNTIME_VERSION,
+  };
   return place.run([
     'replay',
     place.write('repro.json', JSON.stringify({ ...repro, fuzzed: true, ...plan })),

@@ -42,7 +42,7 @@ function scenarioFile(
 }
 
 it.each([
-  ['undeclared', '{}', /^! .*clocks stood still[^]*tickMs[^]*untimed/],
+  ['undeclared', '{}', /^\? .*clocks stood still[^]*tickMs[^]*untimed/],
   ['ticking', '{ clock: { tickMs: 10 } }', /^✗ .*no-exceptions/],
   ['stopping', '{ clock: { tickMs: 2 } }', /^✓ [^]*clocks\s+stop\s+after\s+8\s+ms,\s+so\s+a\s+longer\s+lease/],
   ['untimed', "{ untimed: 'it is a test' }", /^✓ [^]*because it is a test/],
@@ -104,14 +104,16 @@ describe('a safety check that only runs can test', () => {
     expect((await explored(`${file} --bound faults=0`, 0)).samples).toMatchObject({ seeds: 20 });
   });
 
-  it("fails a series under the faults of its scenario's swarm, and only warns under others", async () => {
+  it("fails a series under the faults of its scenario's swarm, and is undecided under others", async () => {
     const file = scenarioFile('steady', 2, {
       onMessage: `node.durable.digits = (node.durable.digits ?? '') + node.random.integer('digit', 0, 9);`,
     });
     const flags =
       '--memory 64MB --time 1h --set properties=[{"name":"steady","property":"always","holds":{"not":{"event":"crash"}}}]';
     expect((await explored(`${file} ${flags} --set swarm={}`, 1)).counterexample).toMatchObject({ property: 'steady' });
-    expect((await explored(`${file} ${flags}`, 0)).samples!.otherViolations).toMatchObject([{ property: 'steady' }]);
+    expect(
+      (await explored(`${file} ${flags} --set swarm.strategies=as-written`, 3)).samples!.otherViolations,
+    ).toMatchObject([{ property: 'steady' }]);
   });
 
   it('leaves a search from a failing repro undecided', async () => {
@@ -127,10 +129,10 @@ describe('a safety check that only runs can test', () => {
 });
 
 it('gives no ✓ to a search that stops short of the failure of its repro', async () => {
-  const search = 'explore --from .splitbrain/last-run.json --at 3 --bound faults=0 --bound requests=1'.split(' ');
+  const search = 'explore --from .splitbrain/last-run.json --at 3 --bound faults=0 --bound requests=2'.split(' ');
   await place.run(['run', writeRelayYaml(place, 'relay.yaml'), '--set', 'options.cache=true']);
   const { status, stdout } = await place.run(search);
-  expect([status, stdout]).toEqual([0, expect.stringMatching(/^! .*the repro itself violates linearizable/)]);
+  expect([status, stdout]).toEqual([3, expect.stringMatching(/^\? .*the repro itself violates linearizable/)]);
   const repro = readFileSync(place.path('.splitbrain/last-run.json'), 'utf8');
   place.write('.splitbrain/last-run.json', repro.replace('"true"', '"false"'));
   expect((await place.run(search)).stdout).toMatch(/^✓/);
@@ -161,7 +163,9 @@ describe('splitbrain explore', () => {
     const { status, stdout } = await place.run(['replay']);
     expect([status, stdout]).toEqual([1, expect.stringMatching(/a fair run repeats events[^]* 0 faults/)]);
     place.write('deaf.ts', toyScenario({ more }));
-    expect((await place.run(['replay'])).status).toBe(0);
+    expect((await place.run(['replay', '--runs', '1'])).status).toBe(0);
+    const searched = await place.run(['replay', '--runs', '41']);
+    expect([searched.status, searched.stdout]).toEqual([3, expect.stringContaining('run explore again')]);
   });
 
   it('is undecided if the states do not end, names the growing field, and resumes', async () => {
@@ -176,7 +180,7 @@ describe('splitbrain explore', () => {
 
   it('gives the verdict of a smaller search if the defaults do not finish, and resumes with them', async () => {
     const line = 'two-phase-commit/happy-path --out series --states';
-    const report = await explored(`${line} 400`, 0);
+    const report = await explored(`${line} 400`, 3);
     expect(report).toMatchObject({ completedRequest: true, bounds: { nodes: 3, requests: 1 }, stopped: 'exhausted' });
     expect(report.summary).toMatch(/Not checked: .*AC4.* default bounds \(.*requests=2.*\) were not completed/);
     expect(report.summary).toMatch(/so no run had .*a second request/);
@@ -190,11 +194,11 @@ describe('splitbrain explore', () => {
       '--out',
       'text',
     ]);
-    expect(stdout).toMatch(/^! .*no violation, but below the default bounds/);
+    expect(stdout).toMatch(/^\? .*undecided: below the default bounds/);
     expect(report.unreached.handlers).toContain('onMessage.Forget');
     expect(report.unfinished).toMatchObject({ bounds: { requests: 2, faults: 1, timeouts: 2 }, stopped: 'states' });
     expect(report.unfinished!.notChecked.map(({ check }) => check)).toContain('every participant decides');
-    const resumed = await explored(`${line} 1 --resume`, 0);
+    const resumed = await explored(`${line} 1 --resume`, 3);
     expect(resumed.summary).toBe(report.summary);
     const { states, marks, unreached, checked } = report.unfinished!;
     expect(resumed.unfinished).toMatchObject({ states, marks, unreached });

@@ -72,8 +72,10 @@ async function followQuint(trace: string) {
 
 it('gives no tick to a protocol that follows a counterexample to its end', async () => {
   const { status, stdout } = await followQuint(quintTrace('violation', ['term']));
-  expect(status).toBe(0);
-  expect(stdout).toMatch(/^! quint.json {3}the protocol conforms to a counterexample .*is not reproduced\n/);
+  expect(status).toBe(3);
+  expect(stdout).toMatch(
+    /^\? quint.json {3}undecided: the protocol conforms to a counterexample, .*is not reproduced\n/,
+  );
 });
 
 it('says that a counterexample from which the protocol diverges is not reproduced', async () => {

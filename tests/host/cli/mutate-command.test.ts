@@ -57,7 +57,7 @@ const gossip = defineProtocol({
   invariants: [neverFalls],
 });
 
-export const counting = defineScenario({ protocol: gossip, name: 'gossip', summary: 'No faults', nodes: 3, until: '200ms' });
+export const counting = defineScenario({ protocol: gossip, name: 'gossip', summary: 'No faults', nodes: 3, until: '200ms', swarm: { strategies: 'as-written' } });
 `;
 
 let place: Workplace;
@@ -109,7 +109,7 @@ describe('mutate', () => {
     `);
   });
 
-  it('runs a scenario file with every seed, even if it has no swarm', async () => {
+  it('runs a scenario file with every seed, even if it gets no faults', async () => {
     // Each seed runs the original code and the surviving mutant.
     expect(await reportOf('js/scenario.js', '--only', 'rule.js', '--seeds', '3')).toMatchObject({ total: 1, runs: 6 });
   });

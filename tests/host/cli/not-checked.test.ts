@@ -76,9 +76,14 @@ describe('a scenario that checks nothing', () => {
     'name: bare\nsummary: No check.\nnodes: 1\nprograms: ./server.js\nuntil: 1s\nstrict: true\n',
   );
 
-  it.each(['run bare.yaml', 'run bare.yaml --seeds 2', 'fuzz bare.yaml --runs 2'])('is marked by %s', async (line) => {
+  it('gets no sign in a single run', async () => {
+    const { status, stdout } = await place.run(['run', 'bare.yaml']);
+    expect([status, stdout]).toEqual([0, expect.stringMatching(/^bare .*nothing was checked/)]);
+  });
+
+  it.each(['run bare.yaml --seeds 2', 'fuzz bare.yaml --runs 2'])('is undecided in %s', async (line) => {
     const { status, stdout } = await place.run(line.split(' '));
-    expect([status, stdout]).toEqual([0, expect.stringMatching(/^! .*nothing was checked/)]);
+    expect([status, stdout]).toEqual([3, expect.stringMatching(/^\? .*nothing was checked/)]);
   });
 
   it('keeps its verdict in JSON', async () => {
@@ -124,7 +129,7 @@ export const scenario = defineScenario({ name: 'echo', summary: 'Echoes.', proto
     let stdout = '';
     // Only a seed in which a node stays down ends early.
     for (let seed = 1; seed <= 40 && !stdout.includes('skipped a final check'); seed++) stdout = await outputOf(seed);
-    expect(stdout).toMatch(/^! .*most runs skipped a final check/);
+    expect(stdout).toMatch(/^\? .*most runs skipped a final check/);
     expect(stdout).toMatch(/Kept: only 1 of 3 runs reached its final check: [^]*set\s+swarm.permanent/);
     expect((await place.run('fuzz final.js --runs 6 --set swarm.permanent=false'.split(' '))).stdout).toMatch(/^✓/);
   });

@@ -65,7 +65,7 @@ describe('fuzz', () => {
     { declared: 'let calls = 0;', next: '(calls++, node.durable.ticket + 1)', holds: 'calls > 0' },
   ])('says nothing about $declared', async (tickets) => {
     const report = await fuzz(write(tickets));
-    expect(report.verdict).toBe('ok');
+    expect(report.outsideState).toBeUndefined();
     expect(JSON.stringify(report)).not.toContain('outside the nodes');
   });
 
@@ -86,20 +86,20 @@ describe('fuzz', () => {
     });
   });
 
-  it('warns of a difference that violates nothing', async () => {
+  it('is undecided about a difference that violates nothing', async () => {
     const { status, stdout } = await place.run([
       'fuzz',
       write({ ...IN_MODULE, holds: 'durable.ticket > 0' }),
       '-n',
       '2',
     ]);
-    expect(status).toBe(0);
-    expect(stdout).toMatch(/^! .*1 warning.*issued\s+\(tickets-\d+\.ts:2\)/s);
+    expect(status).toBe(3);
+    expect(stdout).toMatch(/^\? .*state is kept outside.*issued\s+\(tickets-\d+\.ts:2\)/s);
   });
 
-  it('only warns if an invariant reads the variable too', async () => {
+  it('is only undecided if an invariant reads the variable too', async () => {
     const report = await fuzz(write({ ...IN_MODULE, holds: 'durable.ticket === issued' }));
-    expect(report).toMatchObject({ verdict: 'ok', outsideState: { variables: [{ name: 'issued' }] } });
+    expect(report).toMatchObject({ verdict: 'undecided', outsideState: { variables: [{ name: 'issued' }] } });
   });
 
   it('says why it has not looked', async () => {
@@ -137,7 +137,7 @@ describe('replay', () => {
   it('rejects a move of the state into the module, and accepts a move into durable state', async () => {
     const { repro } = (await fuzz(write(IN_VOLATILE))).failures[0]!;
     edit(repro, IN_MODULE);
-    expect((await place.run(['replay', repro, '-n', '1'])).stdout).toMatch(/^! .*issued/s);
+    expect((await place.run(['replay', repro, '-n', '1'])).stdout).toMatch(/^\? .*issued/s);
     const moved = await place.run(['replay', repro, '-n', '10']);
     expect(moved.status).toBe(1);
     expect(moved.stdout).toMatch(/^✗ .*own modules.*issued/s);

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Workplace } from './workplace.js';
+import { RUNTIME_VERSION } from '../../../harness/stored/runtime-version.js';
 
 let place: Workplace;
 beforeAll(() => {
@@ -11,7 +12,13 @@ afterAll(() => place.remove());
 
 /** Writes a repro file as a user would. Its scenario has a stale read only if the planted bug is enabled. */
 function repro(fields: object): string {
-  const about = { format: 'splitbrain-repro', version: 1, scenario: 'raft/bug-stale-read', seed: '1' };
+  const about = {
+    format: 'splitbrain-repro',
+    version: 1,
+    scenario: 'raft/bug-stale-read',
+    seed: '1',
+    runtimeVersion: RUNTIME_VERSION,
+  };
   return place.write('repro.json', JSON.stringify({ ...about, ...fields }));
 }
 
@@ -22,7 +29,13 @@ const careless = { scenario: 'raft/unsynced-disk-careless' };
 describe('the saved run of a repro', () => {
   it.each([
     ['still fails', stale, 1, 'there', '✗ the failure still occurs'],
-    ['passes without a read to check', { property: 'linearizable' }, 0, 'gone', '! the saved run passes, but a gap'],
+    [
+      'passes without a read to check',
+      { property: 'linearizable' },
+      3,
+      'gone',
+      '? undecided: the saved run passes, but a gap',
+    ],
     [
       'no longer fails',
       { property: 'Election Safety' },

@@ -133,8 +133,8 @@ describe('a property that was not checked', () => {
     ['linearizable', `${FIX} ${LEVEL}=sequential`, '?'],
     ['sequential', `${FIX} ${LEVEL}=linearizable`, '✓'],
     ['linearizable', '--set options.refuses=true', '?'],
-    ['linearizable', '--set options.refusesWrites=true', '!'],
-    ['no-exceptions', '--set options.refusesWrites=true', '!'],
+    ['linearizable', '--set options.refusesWrites=true', '?'],
+    ['no-exceptions', '--set options.refusesWrites=true', '?'],
     ['no-exceptions', '--set options.refuses=true', '?'],
     ['no-exceptions', FIX, '✓'],
     ['strict/timeout', '--set options.refuses=true', '?'],
@@ -158,7 +158,7 @@ describe('after a fix', () => {
   it('a search that is short for its bug does not say "gone", and the command that it names does', async () => {
     writeRepro({ origin: { seed: '9', runs: 9 } });
     const { status, text } = await textOf(`replay repro.json ${FIX} --runs 41`);
-    expect([status, text.includes('gone')]).toEqual([0, false]);
+    expect([status, text.includes('gone')]).toEqual([3, false]);
     expect(text).toContain('too little to confirm a fix: 20 seeds passed, and 27 are needed');
     const longer = /search more npx splitbrain (.*?--runs \d+)/.exec(text)![1]!;
     expect(await reportOf(longer)).toMatchObject({ search: { result: 'gone' } });
@@ -270,20 +270,20 @@ export const scenario = defineScenario({ protocol, name: 'counter', summary: 'A 
     [
       'was renamed leaves a gap',
       'field=total',
-      /! no violation .* Bound: never seen to fail.* volatile.count, which no node/,
+      /\? undecided: there is no violation .* Bound: never seen to fail.* volatile.count, which no node/,
     ],
     ['now has right values confirms the fix', 'cap=0', /✓ the failure is gone/],
   ])('%s', async (_, edit, verdict) => {
     place.write('counter.mjs', COUNTER);
     writeRepro({ scenario: 'counter', file: 'counter.mjs', property: 'Bound', plan: { nodes: 1, until: '50ms' } });
     expect(await textOf(`replay repro.json --set options.${edit} --runs 41`)).toEqual({
-      status: 0,
+      status: edit === 'cap=0' ? 0 : 3,
       text: expect.stringMatching(verdict),
     });
   });
 
   it.each([
-    { runs: 1, sign: '!' },
+    { runs: 1, sign: '?' },
     { runs: 41, sign: '?' },
   ])('is no longer examined gets $sign from $runs runs', async ({ runs, sign }) => {
     place.write('counter.mjs', COUNTER);

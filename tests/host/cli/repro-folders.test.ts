@@ -79,15 +79,9 @@ describe('a file without a base', () => {
     await expectFailure(namesake, other.path('of-trace.json'));
   });
 
-  it.each([
-    ['replay', 'stray.json'],
-    ['shrink', 'stray.json'],
-    ['explain', 'stray.json'],
-    ['export', 'stray.json', '--to', 'test'],
-    ['export', 'stray.json', '--to', 'svg'],
-    ['explore', '--from', 'stray.json', '--at', '3'],
-  ])('is refused by %s if its path leads to a scenario of another name', async (...argv) => {
+  it('opens if its path leads to a single scenario that has been renamed', async () => {
     other.write('stray.json', withoutBase());
-    expect(await other.refusal(argv)).toContain('saved for the scenario "relay", but scenario.yaml holds "another"');
+    const { status, stderr } = await other.run(['replay', 'stray.json', '--runs', '1']);
+    expect([status, stderr]).toEqual([0, expect.stringMatching(/"relay".*"another"/)]);
   });
 });

@@ -153,10 +153,7 @@ it('the exported test of each form, and of a script, fails until the bug is fixe
     await expectStatus(1, 'fuzz', target, ...BROKEN);
     const repro = readFileSync(place.path('.splitbrain/latest'), 'utf8').trim();
     const test = await expectStatus(0, 'export', repro, '--to', 'test');
-    const fixed = test
-      .replace(`'options.cache': 'true'`, '')
-      .replace('cache: true', '')
-      .replace('runs: 200', 'runs: 5');
+    const fixed = test.replace(`'options.cache': 'true'`, '').replace('cache: true', '');
     place.write(`broken-${i}.test.ts`, test);
     place.write(`fixed-${i}.test.ts`, fixed);
   }

@@ -67,6 +67,6 @@ describe.each(['fuzz --runs 20 --no-shrink', 'explore --bound requests=1'])('%s'
   it('lists the settings that the script does not repeat', async () => {
     const { stdout } = await search('');
     expect(stdout).toContain('"check" of ./store.mjs');
-    if (command.startsWith('fuzz')) expect(stdout).toMatch(/^! /);
+    if (command.startsWith('fuzz')) expect(stdout).toMatch(/^\? /);
   });
 });

@@ -19,7 +19,7 @@ it.each([
 });
 
 it('a violation that its scenario expects is none of the study', async () => {
-  const { scenarios } = await place.study('scenarios: [raft/bug-stale-read]\nseeds: 2');
+  const { scenarios } = await place.study('scenarios: [raft/unsynced-disk-careless]\nseeds: 2');
   expect(scenarios).toMatchObject([{ violations: 2 }]);
 });
 

@@ -23,13 +23,13 @@ async function runOn(command: string, n: number): Promise<{ status: number | nul
   return { status, text: stdout.replaceAll(/\s+/g, ' ') };
 }
 
-// The status is that for n = 1, 2 and so on. It is 0 for the last run, which tries the invariants on altered states.
+// The status is that for n = 1, 2 and so on. It is 3 for the last run, which tries the invariants on altered states.
 it.each([
-  { command: 'run FILE --html run.html', statuses: [1, 1, 1, 0] },
-  { command: 'run FILE --seeds 2', statuses: [1, 1, 0] },
-  { command: 'fuzz FILE --runs 2 --no-shrink', statuses: [1, 1, 0] },
+  { command: 'run FILE --html run.html', statuses: [1, 1, 1, 3] },
+  { command: 'run FILE --seeds 2', statuses: [1, 1, 3] },
+  { command: 'fuzz FILE --runs 2 --no-shrink', statuses: [1, 1, 3] },
   { command: 'verify FILE --seed 1', statuses: [1, 1, 1] },
-  { command: 'replay REPRO --runs 4', statuses: [1, 1, 1, 0] },
+  { command: 'replay REPRO --runs 4', statuses: [1, 1, 1, 3] },
   { command: 'replay REPRO --runs 1 --html run.html', statuses: [1, 1, 1] },
 ])('$command shows a violation in any of its runs', async ({ command, statuses }) => {
   for (const [index, expected] of statuses.entries()) {

@@ -1,4 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
+import { RUNTIME_VERSION } from '../../../harness/stored/runtime-version.js';
 import { Workplace } from './workplace.js';
 
 const place = new Workplace();
@@ -69,9 +70,9 @@ function writeScenario(name: string, fields: { readonly bug?: string } & Record<
   place.write(`${name}.json`, JSON.stringify({ format: 'splitbrain-repro', version: 1, ...repro }));
 }
 
-async function outputOf(command: string, name = ''): Promise<string> {
+async function outputOf(command: string, name = '', expected = 0): Promise<string> {
   const { status, stdout, stderr } = await place.run(command.replace('FILE', name).split(' '));
-  expect(status, stdout + stderr).toBe(0);
+  expect(status, stdout + stderr).toBe(expected);
   return stdout;
 }
 
@@ -79,24 +80,17 @@ const headlineOf = (output: string): string => /^.*(\n {4}\S.*)?/.exec(output)![
 
 describe.each([
   {
-    name: 'to-do',
-    fields: { notChecked: { results: 'to do: write a client' } },
-    says: 'the scenario has a "to do"',
-    gap: 'to do: write a client',
-    commands: [...RUNS, ...SEARCHES, EXPLORE],
+    name: 'idle',
+    fields: { faults: [{ do: 'crash', target: 'n1', when: { sent: 'Voters' }, for: '10ms' }] },
+    says: 'the written fault 1 .crash. never took effect',
+    gap: 'no Voters was sent',
+    commands: [...RUNS, ...SEARCHES],
   },
   {
     name: 'disabled',
     fields: DISABLED,
     says: 'the planted bug is disabled',
     gap: 'there is no cache',
-    commands: [...RUNS, ...SEARCHES, EXPLORE],
-  },
-  {
-    name: 'misspelled',
-    fields: { options: { observer: 'N2' } },
-    says: 'an option names an unknown node',
-    gap: 'there is no node "N2"',
     commands: [...RUNS, ...SEARCHES, EXPLORE],
   },
   {
@@ -109,11 +103,29 @@ describe.each([
 ])('if $says', ({ name, fields, says, gap, commands }) => {
   writeScenario(name, fields);
 
-  it.each(commands)('%s has the sign !, and status 0', async (command) => {
-    const output = await outputOf(command, name);
-    expect(headlineOf(output)).toMatch(new RegExp(`^! .*${says}`));
+  it.each(commands)('%s has the sign ?, and status 3', async (command) => {
+    const output = await outputOf(command, name, 3);
+    const reason = command.endsWith('--runs 1') ? 'a gap could hide the failure' : says;
+    expect(headlineOf(output)).toMatch(new RegExp(`^\\? .*${reason}`));
     expect(output.replaceAll(/\s+/g, ' ')).toContain(gap);
   });
+});
+
+describe.each([
+  { name: 'misspelled', fields: { options: { observer: 'N2' } }, says: 'there is no node "N2"' },
+  { name: 'idle-field', fields: { clients: { ...SCENARIO.clients, rate: 10 } }, says: '"clients.think" has no effect' },
+])('the setting in $name', ({ name, fields, says }) => {
+  writeScenario(name, fields);
+
+  it.each(['run', 'run --seeds 2', 'fuzz'])('is refused by %s', async (command) => {
+    expect(await place.refusal([...command.split(' '), `${name}.yaml`])).toContain(says);
+  });
+});
+
+it('a "to do" is a note under the ✓', async () => {
+  writeScenario('to-do', { notChecked: { results: 'to do: write a client' } });
+  for (const command of ['run FILE.yaml', 'fuzz FILE.yaml --runs 2'])
+    expect(await outputOf(command, 'to-do')).toMatch(/^✓[^]*to do: write a client/);
 });
 
 describe('an ordinary gap keeps its ✓', () => {
@@ -143,7 +155,7 @@ it('a script and a model trace get no ✓ with a disabled bug', async () => {
   place.write('map.yaml', `${header}actions: { Stop: crash n1 }\n`);
   place.write('steps.txt', 'Stop\n');
   for (const command of ['script zab.txt', 'follow steps.txt --map map.yaml'])
-    expect(await outputOf(command), command).toMatch(/^! .*the planted bug is disabled\n/);
+    expect(await outputOf(command, '', 3), command).toMatch(/^\? .*the planted bug is disabled\n/);
 });
 
 it('a script and a model trace get no ✓ if an option names an unknown node', async () => {
@@ -153,5 +165,5 @@ it('a script and a model trace get no ✓ if an option names an unknown node', a
   place.write('paxos-map.yaml', `${header}actions: { Stop: crash n1 }\n`);
   place.write('steps.txt', 'Stop\n');
   for (const command of ['script paxos.txt', 'follow steps.txt --map paxos-map.yaml'])
-    expect(await outputOf(command), command).toMatch(/^! .*an option names an unknown node\n/);
+    expect(await outputOf(command, '', 3), command).toMatch(/^\? .*an option names an unknown node\n/);
 });

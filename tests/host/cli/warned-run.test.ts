@@ -32,7 +32,7 @@ it('a run with a warning keeps its tables for --full', async () => {
   const tables = /^ {2}(latency|network) /m;
 
   const { stdout } = await place.run(['run', 'toy.ts', '--set', 'until=1s']);
-  expect(stdout).toMatch(/^! toy.*\n.*ignored[^]*splitbrain explain/);
+  expect(stdout).toMatch(/^toy.*\n.*ignored[^]*splitbrain explain/);
   expect(stdout).not.toMatch(tables);
   expect((await place.run(['run', 'toy.ts', '--set', 'until=1s', '--full'])).stdout).toMatch(tables);
 });

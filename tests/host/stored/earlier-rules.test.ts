@@ -71,7 +71,7 @@ describe('a failure that only earlier rules allow', () => {
   });
 
   it.each([
-    ['expectFixed', (scenario, run) => expectFixed(scenario, run, { runs: 10 })],
+    ['expectFixed', (scenario, run) => expectFixed(scenario, run, { runs: 41 })],
     ['expectFixed with one run', (scenario, run) => expectFixed(scenario, run, { runs: 1 })],
     ['expectHolds', async (scenario, run) => expectHolds(scenario, run)],
   ])('makes %s warn, and fail if the scenario is strict', async (_, test) => {

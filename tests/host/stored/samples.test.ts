@@ -17,7 +17,7 @@ it.each([
   ['a study', 'study study.yaml', 0, 'network.loss'],
   ['a script', 'script election-script.txt', 0, '5 actions, all output as expected'],
   ['a lesson', 'export lesson.md --to html --out lesson.html', 0, 'wrote lesson.html'],
-  ['a mapping', 'follow model.itf.json --map model-map.yaml', 0, 'conforms'],
+  ['a mapping', 'follow model.itf.json --map model-map.yaml', 3, 'conforms'],
   ['a given state', 'run given-state.yaml --json', 0, 'truncated-log'],
   ['a history with replies', 'check history.jsonl', 1, 'not linearizable'],
 ])('%s opens', async (_, command, status, text) => {

@@ -10,7 +10,8 @@ afterAll(() => place.remove());
 
 it('a run with history: measured reports latencies over time, plots and faults', async () => {
   const argv = ['run', 'raft/leader-crash', '--seed', '42', '--set', 'history=measured', '--html', 'plots.html'];
-  const { stdout, status } = await place.run([...argv, '--json']);
+  expect((await place.run(argv.slice(0, -2))).status).toBe(3);
+  const { stdout, status } = await place.run([...argv, '--set', 'notChecked.history=unneeded', '--json']);
   expect(status).toBe(0);
   const { digest, latency, latencies, story, files } = JSON.parse(stdout) as {
     readonly latency: { readonly p99: number };

@@ -46,9 +46,9 @@ function command(...args: string[]) {
 }
 const fuzz = (file: string) => command('fuzz', file, '--seed', '77', '--runs', '1', '--no-shrink');
 
-it('a hang that needs an unclaimed torn write is a warning, whose repro hangs', () => {
+it('a hang that needs an unclaimed torn write is a question, whose repro hangs', () => {
   const { status, report } = fuzz(place.write('torn.mjs', records(false)));
-  expect(status).toBe(0);
+  expect(status).toBe(3);
   expect(report.warnings).toMatchObject([
     { cause: 'unclaimed tornWrites', message: expect.stringContaining('if a crash tears a write, handlers-return') },
   ]);

@@ -2,11 +2,12 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { jsonOr } from '../../../../checkers/values.js';
 import { isCodeFile, isYaml, storedPath, textIfReadable } from '../../../input/files/files.js';
-import { seriesFiles, sourceFiles } from '../../../input/loading/code-version.js';
+import { sourceFiles } from '../../../input/loading/code-version.js';
 import { pathOf, type FileReads } from '../../../input/loading/file-reads.js';
 import { PACKAGE_ROOT } from '../../../../base/node/package-root.js';
 import type { Study } from '../plan.js';
 import type { Excerpts } from './log-excerpts.js';
+import { seriesFiles } from '../../../input/loading/imported-files.js';
 
 /** The files on which a study's results depend. All paths are absolute. */
 export interface StudySources {

@@ -20,6 +20,7 @@ until: 5s
 clients: { count: 3, think: 200ms, operations: [{ request: get }] }
 faults: [{ do: crash, target: n1, at: 1s, for: 100ms }]
 progress: 2s
+allowStuck: [{ request: get }]
 `;
 
 const place = new Workplace();
@@ -47,7 +48,7 @@ it('warns of a hang in as many seeds as a strict campaign fails, which has no sh
 
 it('warns in a campaign that has only shortened continuations', async () => {
   const { stdout } = await ended(place.start('fuzz a.yaml --seed 25 --runs 16 --workers 1 --out late'.split(' ')));
-  expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(/^! .*at node.js:5: .*never ended in sample runs/);
+  expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(/^✓ .*at node.js:5: .*never ended in sample runs/);
 });
 
 it('reports the same hangs if the campaign is merged from shards', async () => {

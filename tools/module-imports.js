@@ -24,14 +24,14 @@ const inNode = [...portable, 'analysis/failure-logs', 'base/node', 'programs', '
  * @type {Record<string, { modules: string[], types?: string[], packages: string[], node?: boolean }>}
  */
 export const mayImport = {
-  base: { modules: [], packages: [] },
+  base: { modules: [], packages: ['fast-string-truncated-width'] },
   'base/node': { modules: ['base'], packages: [], node: true },
   engine: { modules: ['base'], packages: ['seedrandom/lib/alea.js', 'immer'] },
   protocols: { modules: ['engine'], packages: [] },
   checkers: { modules: ['base'], types: ['engine'], packages: [] },
   harness: { modules: ['base', 'engine', 'protocols', 'checkers'], packages: ['immer', 'zod', 'yaml', 'acorn'] },
   scenarios: { modules: ['base', 'engine', 'protocols', 'checkers', 'harness'], packages: [] },
-  'analysis/failure-logs': { modules: ['base', 'engine', 'checkers', 'harness'], packages: [] },
+  'analysis/failure-logs': { modules: ['base', 'engine', 'checkers', 'harness'], packages: ['luxon', 'papaparse'] },
   'analysis/diagnosis': { modules: before('analysis/diagnosis'), packages: ['immer'] },
   'analysis/search': { modules: before('analysis/search'), packages: ['immer'] },
   'analysis/report': {
@@ -88,6 +88,7 @@ export const mayImport = {
     modules: inNode,
     packages: [
       'jiti',
+      'minizlib',
       'xz-decompress',
       'acorn',
       'ast-v8-to-istanbul',

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { UsageError } from '../base/errors.js';
+import { decodeText } from '../base/text-decoding.js';
 import { shownPath } from './javascript/process/call-site.js';
 import { library } from './javascript/loader/libraries.js';
 import { interpolate } from './shell/interpolate.js';
@@ -32,11 +33,9 @@ export function parseEnvFile(text: string, overrides: Variables = {}): Record<st
 /** @throws UsageError if the file cannot be read */
 export function readEnvFile(path: string, overrides?: Variables): Record<string, string> {
   try {
-    const bytes = readFileSync(path);
-    // PowerShell writes UTF-16, with a byte-order mark.
-    const encoding = bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8';
-    return parseEnvFile(new TextDecoder(encoding).decode(bytes), overrides);
+    return parseEnvFile(decodeText(shownPath(path), readFileSync(path)), overrides);
   } catch (error) {
+    if (error instanceof UsageError && error.code === 'encoding') throw error;
     const { code, message } = error as NodeJS.ErrnoException;
     const problem = code === 'ENOENT' ? 'there is no such file' : message;
     throw new UsageError('programs', `envFile: cannot read ${shownPath(path)}: ${problem}`);

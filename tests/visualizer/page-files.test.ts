@@ -124,7 +124,7 @@ describe.skipIf(browserMissing)('exporting and dropping files', () => {
       '{"type":"invoke","process":0,"f":"fly","value":1}',
       'no model supports the operations in odd.jsonl: fly',
     ],
-    ['latin.yaml', Uint8Array.of(0x61, 0xe4, 0x62), 'not valid UTF-8 text'],
+    ['latin.yaml', Uint8Array.of(0x61, 0xe4, 0x62), 'latin.yaml:1:2: the byte 0xe4 is not valid UTF-8'],
     ['cut.gz', gzipSync('name: x').subarray(0, 14), 'corrupt or truncated'],
     ['mine.ts', 'export {}', 'npx splitbrain open mine.ts'],
   ])('explains why %s cannot be opened', async (name, content, says) => {

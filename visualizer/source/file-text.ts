@@ -1,9 +1,4 @@
-import { decodeWithStrayBytes } from '../../checkers/formats/stray-bytes.js';
-
-/**
- * Matches the names of history files. For these files, the history parser decides whether invalid UTF-8 is an error.
- */
-const HISTORY_NAME = /\.(?:log|txt|edn)(?:\.gz)?$/i;
+import { decodeText } from '../../base/text-decoding.js';
 
 /** The file size limit, which is close to the maximum string length in browsers. */
 const BYTES_MAX = 500_000_000;
@@ -17,17 +12,7 @@ export async function fileText(file: Blob & { readonly name?: string }): Promise
   const [first, second] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
   const isPacked = first === 0x1f && second === 0x8b;
   const bytes = new Uint8Array(await (isPacked ? await unpacked(file) : notTooLarge(file)).arrayBuffer());
-  const mark = (bytes[0] ?? 0) * 256 + (bytes[1] ?? 0);
-  const encoding = mark === 0xfffe ? 'utf-16le' : mark === 0xfeff ? 'utf-16be' : 'utf-8';
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch {
-    if (encoding === 'utf-8' && HISTORY_NAME.test(file.name ?? '')) {
-      const decoder = new TextDecoder(encoding, { ignoreBOM: true });
-      return decodeWithStrayBytes(bytes, (valid) => decoder.decode(valid));
-    }
-    throw new Error(`the file is not valid ${encoding.toUpperCase()} text; save it as UTF-8`);
-  }
+  return decodeText(file.name ?? 'the file', bytes).replace(/^\ufeff/, '');
 }
 
 function notTooLarge<T extends { readonly size: number }>(file: T): T {

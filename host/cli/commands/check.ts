@@ -2,7 +2,7 @@ import { InvalidArgumentError, type Command } from 'commander';
 import { historyFormats } from '../../../checkers/formats/history-formats.js';
 import type { StalenessBound } from '../../../checkers/index.js';
 import { parseDuration } from '../../../engine/time.js';
-import { standardInput } from '../../input/files/text-pieces.js';
+import { standardInput } from '../../input/files/text-stream.js';
 import type { CheckFlags } from '../../workers/pool/jobs.js';
 import { widthOf } from '../../../analysis/report/text/layout.js';
 import type { CommandContext } from '../context.js';
@@ -88,7 +88,7 @@ async function check(file: string, flags: CheckFlags, context: CommandContext): 
   const job = {
     kind: 'check',
     file,
-    ...(file === '-' && { source: await standardInput('escape') }),
+    ...(file === '-' && { source: await standardInput() }),
     flags,
     colour: terminal.colour,
     columns: widthOf(terminal),

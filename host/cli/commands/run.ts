@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { UsageError } from '../../../base/errors.js';
 import { seedsFrom } from '../../tasks/campaign/seeds.js';
-import { standardInput } from '../../input/files/text-pieces.js';
+import { standardInput } from '../../input/files/text-stream.js';
 import { withPlantedBug } from '../../input/loading/planted-bug.js';
 import type { Job, JobResults } from '../../workers/pool/jobs.js';
 import type {

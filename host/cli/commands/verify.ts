@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { legible } from '../../../checkers/report/legible.js';
 import { seedsFrom } from '../../tasks/campaign/seeds.js';
-import { standardInput } from '../../input/files/text-pieces.js';
+import { standardInput } from '../../input/files/text-stream.js';
 import { withPlantedBug } from '../../input/loading/planted-bug.js';
 import { RunawayHandler } from '../../workers/pool/executor.js';
 import type { VerifyReport } from '../../../analysis/report/json/reports.js';

@@ -22,8 +22,7 @@ import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { gzipSync } from 'node:zlib';
 import { UsageError } from '../../../base/errors.js';
 import { inheritPrivacy, outputMode } from '../../../base/node/private-output.js';
-import { gunzip, isGzip } from './compression.js';
-import { TextDecoding } from './text-decoding.js';
+import { TextReader } from './text-reader.js';
 import { withSlashes } from '../../../base/node/native-paths.js';
 
 /** The size limit for input files. */
@@ -32,7 +31,7 @@ const WRITE_BUFFER_CHARS = 1 << 16;
 const GZIP_NAME = /\.gz$/i;
 
 /**
- * Reads a whole text file. One whose name ends in `.gz` may be compressed.
+ * Reads a whole text file, decompressing gzip if necessary.
  *
  * @throws UsageError if the file is missing, unreadable, too large or not valid text
  */
@@ -41,12 +40,7 @@ export function readText(file: string): string {
     const stats = statSync(file);
     checkSize(file, stats.size);
     inheritPrivacy(stats);
-    const decoding = new TextDecoding(file);
-    const bytes = readFileSync(file);
-    return (
-      decoding.next(GZIP_NAME.test(file) && isGzip(file, bytes) ? gunzip(file, bytes, READ_MAX_BYTES) : bytes) +
-      decoding.end()
-    );
+    return [...new TextReader(file, READ_MAX_BYTES).read(readFileSync(file), true)].join('');
   } catch (error) {
     if (error instanceof UsageError) throw error;
     throw fileProblem('cannot read', file, error);

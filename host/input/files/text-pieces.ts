@@ -1,8 +1,7 @@
-import { closeSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { inheritPrivacy } from '../../../base/node/private-output.js';
-import { gunzip, isGzip } from './compression.js';
 import { checkSize, fileProblem, READ_MAX_BYTES } from './files.js';
-import { TextDecoding, type StrayBytes } from './text-decoding.js';
+import { TextReader } from './text-reader.js';
 
 /** The chunk size. Reading in chunks supports files larger than V8's longest string (512 MB). */
 const CHUNK_BYTES = 1 << 20;
@@ -16,7 +15,6 @@ export class TextPieces implements Iterable<string> {
   constructor(
     private readonly file: string,
     private readonly pieceBytes = CHUNK_BYTES,
-    private readonly strayBytes: StrayBytes = 'refuse',
   ) {}
 
   *[Symbol.iterator](): Generator<string, void> {
@@ -36,53 +34,13 @@ export class TextPieces implements Iterable<string> {
 
   private *read(handle: number): Generator<string, void> {
     const buffer = Buffer.allocUnsafe(this.pieceBytes);
-    const decoding = new TextDecoding(this.file, this.strayBytes);
-    for (let isFirst = true; ; isFirst = false) {
-      const piece = buffer.subarray(0, readSync(handle, buffer, 0, buffer.length, null));
-      if (isFirst && isGzip(this.file, piece)) {
-        yield* textIn(this.file, Buffer.concat([piece, readFileSync(handle)]), decoding);
-        return;
-      }
-      const text = piece.length === 0 ? decoding.end() : decoding.next(piece);
-      if (text !== '') yield text;
-      if (piece.length === 0) return;
+    const reader = new TextReader(this.file, READ_MAX_BYTES);
+    for (let isLast = false; !isLast;) {
+      const length = readSync(handle, buffer, 0, buffer.length, null);
+      isLast = length === 0;
+      yield* reader.read(buffer.subarray(0, length), isLast);
     }
   }
-}
-
-/** Decompresses and decodes a gzip file. */
-function* textIn(file: string, compressed: Buffer, decoding: TextDecoding): Generator<string, void> {
-  const bytes = gunzip(file, compressed, READ_MAX_BYTES);
-  for (let at = 0; at < bytes.length; at += CHUNK_BYTES) yield decoding.next(bytes.subarray(at, at + CHUNK_BYTES));
-  yield decoding.end();
-}
-
-/**
- * Reads all of standard input in chunks. It is asynchronous, so that Ctrl-C still works while it waits.
- *
- * @throws UsageError if the input cannot be read or is not valid text
- */
-export async function standardInput(strayBytes: StrayBytes = 'refuse'): Promise<string[]> {
-  try {
-    return await piecesOf(process.stdin, strayBytes);
-  } catch (error) {
-    throw error instanceof Error && 'syscall' in error ? fileProblem('cannot read', 'standard input', error) : error;
-  }
-}
-
-async function piecesOf(stream: AsyncIterable<unknown>, strayBytes: StrayBytes): Promise<string[]> {
-  const file = 'standard input';
-  const decoding = new TextDecoding(file, strayBytes);
-  const pieces: string[] = [];
-  let compressed: Buffer[] | undefined;
-  for await (const chunk of stream) {
-    const bytes = chunk as Buffer;
-    if (pieces.length === 0 && compressed === undefined && isGzip(file, bytes)) compressed = [];
-    if (compressed === undefined) pieces.push(decoding.next(bytes));
-    else compressed.push(bytes);
-  }
-  const rest = compressed === undefined ? [decoding.end()] : textIn(file, Buffer.concat(compressed), decoding);
-  return [...pieces, ...rest].filter((piece) => piece !== '');
 }
 
 /**

@@ -16,7 +16,7 @@ import { prepareModules, type OwnModules } from './own-modules.js';
 import { packageModules } from './package-modules.js';
 import { checkPermitted } from './permitted-code.js';
 import { rememberSourceMap } from './user-sources.js';
-import { utf16In } from '../files/text-decoding.js';
+import { encodingOf } from '../../../base/text-decoding.js';
 import { PACKAGE_URL } from '../../../base/node/package-root.js';
 import type { PowerOperator } from '../../../programs/javascript/loader/index.js';
 
@@ -114,7 +114,7 @@ export async function loadExports(
   try {
     return (await load(resolve(file))) as Readonly<Record<string, unknown>>;
   } catch (error) {
-    const isUtf16 = utf16In(readFileSync(file)) !== null;
+    const isUtf16 = encodingOf(readFileSync(file)) !== 'utf-8';
     throw isUtf16
       ? new UsageError('scenario-code', `${shown(file)} is saved as UTF-16: save it as UTF-8`)
       : codeProblem(file, error);

@@ -34,7 +34,7 @@ export class InputFiles {
 
   private stream(file: string): AsyncGenerator<string, void> {
     if (this.needsChecksums) this.checksums.set(file, createHash('sha256'));
-    return textStream(file, this.checksums.get(file));
+    return textStream(file, { checksum: this.checksums.get(file) });
   }
 
   /** Identifies the files for a scenario that is written to `out`. Call it after they have been read. */

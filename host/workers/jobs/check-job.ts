@@ -54,7 +54,7 @@ function readInput(
 ): RunHistory {
   const first = file === '-' ? 'standard input' : file;
   return readRunHistory(first, (name) =>
-    readHistoryText(untilStopped(source ?? new TextPieces(name, undefined, 'escape'), stopped), {
+    readHistoryText(untilStopped(source ?? new TextPieces(name), stopped), {
       format: name === first ? (flags.format as HistoryFormat | 'auto') : 'jepsen-log',
       file: name,
       ...(flags.independent !== undefined && { independent: flags.independent }),

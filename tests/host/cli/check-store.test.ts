@@ -1,8 +1,6 @@
-import { isUtf8 } from 'node:buffer';
 import { symlinkSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { decodeWithStrayBytes, STRAY_BYTE, strayByte } from '../../../checkers/formats/stray-bytes.js';
 import { checkShape } from '../../../analysis/report/json/reports.js';
 import { settingsFrom } from '../../../host/input/files/jepsen-store-settings.js';
 import { DroppedHistory } from '../../../visualizer/live/dropped-history.js';
@@ -205,35 +203,16 @@ describe('bytes that are not UTF-8', () => {
   const latin1 = (text: string): Buffer<ArrayBuffer> => Buffer.from(text, 'latin1');
   const logged = (value: string): string =>
     txt(['write', '"a"'], ['read', 'nil', value]).replaceAll(/^0/gm, 'INFO [jepsen worker 0] jepsen.util: 0');
-  const log = latin1(`WARN [main] jepsen.checker: \xc3\xbb\xd3\xd0\xbb\n${logged('"a"')}INFO \xe4`);
+  const log = latin1(`${logged('"a"')}INFO \xe4\n`);
 
-  it('are accepted outside the values of operations', async () => {
-    const failure = '{:type :invoke, :process 0, :f :read}\n{:type :fail, :process 0, :f :read, :error "\xb3\xac"}';
-    const files = { 'a.log': log, 'a.log.gz': gzipSync(log), 'a.edn': latin1(edn(['read', 'nil']) + failure) };
-    for (const [name, bytes] of Object.entries(files)) {
-      expect((await check(place.write(name, bytes), '-m', 'register'))[0], name).toBe(0);
-      const dropped = new DroppedHistory(await fileText(new File([bytes], name)), name);
-      expect(dropped.evidence('register', '').verdict, name).toBe('ok');
+  it('are rejected with their position, by the command and the visualizer', async () => {
+    const problem = ':5:6: the byte 0xe4 is not valid UTF-8';
+    for (const [name, bytes] of Object.entries({ 'a.log': log, 'a.log.gz': gzipSync(log) })) {
+      expect(await check(place.write(name, bytes), '-m', 'register')).toEqual(has(2, name + problem));
+      await expect(fileText(new File([bytes], name))).rejects.toThrow(name + problem);
     }
-    expect(place.spawn(['check', '-', '-m', 'register'], { input: log }).status).toBe(0);
-  });
-  it('are rejected in a value, and in a file of unknown format', async () => {
-    const file = place.write('b.log', latin1(`WARN \xff\n${logged('"\xe9"')}`));
-    expect(await check(file, '-m', 'register')).toEqual(has(2, 'b.log:5:50: the byte 0xe9 is not valid UTF-8'));
+    const piped = await place.run(['check', '-', '-m', 'register'], { input: log });
+    expect([piped.status, piped.stderr]).toEqual(has(2, `standard input${problem}`));
     expect(await check(place.write('c.bin', latin1('\x89PNG')))).toEqual(has(2, 'c.bin:1:1: the byte 0x89'));
-  });
-  it('are escaped without loss', () => {
-    const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-    const edges = [
-      0x41, 0x7f, 0x80, 0x8f, 0x90, 0x9f, 0xa0, 0xbf, 0xc1, 0xc2, 0xdf, 0xe0, 0xed, 0xef, 0xf0, 0xf4, 0xf5,
-    ];
-    const next = chance(2);
-    for (let i = 0; i < 2_000 * SOAK; i++) {
-      const bytes = Buffer.from(Array.from({ length: i % 7 }, () => edges[Math.floor(next() * edges.length)]!));
-      const text = decodeWithStrayBytes(bytes, (valid) => strict.decode(valid));
-      const again = [...text].flatMap((char) => (STRAY_BYTE.test(char) ? strayByte(char) : [...Buffer.from(char)]));
-      expect(Buffer.from(again).equals(bytes), bytes.toString('hex')).toBe(true);
-      expect(STRAY_BYTE.test(text), bytes.toString('hex')).toBe(!isUtf8(bytes));
-    }
   });
 });

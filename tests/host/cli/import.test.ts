@@ -146,11 +146,12 @@ it('--nodes treats a number as a count, even if a node has that name', async () 
   expect(readFileSync(place.path('one.yaml'), 'utf8')).toMatch(/^# n1 is 7\nname/);
 });
 
-it('reads a table in Windows-1252, with a note', async () => {
+it('refuses a table in Windows-1252, and says how to convert it', async () => {
   const text = 'host,start,end,remark\nk\xf6ln\x80,0,60,fan \x93noisy\x94\nk\xe4ln\x9f,100,130,caf\xe9';
-  const record = await readRecordFile(place.path(place.write('ansi.csv', Buffer.from(text, 'latin1'))));
-  expect([record.nodes, record.outages.length]).toEqual([['köln€', 'kälnŸ'], 2]);
-  expect(record.remarks.join()).toContain('Windows-1252');
+  await expect(readRecordFile(place.path(place.write('ansi.csv', Buffer.from(text, 'latin1'))))).rejects.toMatchObject({
+    message: expect.stringContaining('ansi.csv:2:2: the byte 0xf6 is not valid UTF-8'),
+    hint: expect.stringContaining('iconv'),
+  });
 });
 
 it('asks for the length of an outage without an end if its node fails again', async () => {

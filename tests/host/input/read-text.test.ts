@@ -2,7 +2,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readText } from '../../../host/input/files/files.js';
 import { linesOf, TextPieces } from '../../../host/input/files/text-pieces.js';
-import { gunzip } from '../../../host/input/files/compression.js';
+import { TextReader } from '../../../host/input/files/text-reader.js';
 import { UsageError } from '../../../engine/index.js';
 import { Workplace } from '../cli/workplace.js';
 
@@ -59,9 +59,16 @@ describe('a gzip file', () => {
   it('is decompressed, whatever its name', () => {
     expect(pieces('h.jsonl.gz', packed)).toBe(text);
     expect(pieces('h.jsonl', packed)).toBe(text);
+    expect(read(packed)).toBe(text);
     expect(pieces('utf16.gz', gzipSync(Buffer.from('\ufeffnaïve', 'utf16le')))).toBe('\ufeffnaïve');
   });
+  it('may consist of several members, wherever its chunks end', () => {
+    const file = place.path(place.write('f', Buffer.concat([gzipSync('first, '), gzipSync('second')])));
+    for (const size of [1, gzipSync('first, ').length, 1_000])
+      expect([...new TextPieces(file, size)].join('')).toBe('first, second');
+  });
   it.each([
+    ['with a wrong checksum', Buffer.from(packed).fill(0, packed.length - 8, packed.length - 4), /f is corrupt/],
     ['that is truncated', packed.subarray(0, 1_000), /f is truncated: the gzip data ends too early/],
     ['damaged', bytes(0x1f, 0x8b, 'no gzip at all'), /f is corrupt: it is not valid gzip data/],
     ['that is really a zip file', bytes('PK\u0003\u0004 and more'), /f is compressed with zip/],
@@ -70,8 +77,9 @@ describe('a gzip file', () => {
     expect(() => pieces('f', content)).toThrow(message),
   );
   it('is subject to the size limit after decompression', () => {
-    expect(gunzip('f', packed, Buffer.byteLength(text)).toString()).toBe(text);
-    expect(() => gunzip('f', packed, Buffer.byteLength(text) - 1)).toThrow(
+    const readUpTo = (bytesMax: number): string => [...new TextReader('f', bytesMax).read(packed, true)].join('');
+    expect(readUpTo(Buffer.byteLength(text))).toBe(text);
+    expect(() => readUpTo(Buffer.byteLength(text) - 1)).toThrow(
       /f is too large: it expands to more than the limit of \d+ bytes/,
     );
   });
@@ -102,9 +110,9 @@ describe('a file that is read in chunks', () => {
     expect([...linesOf(found)]).toEqual(whole.split('\n'));
   });
   it('can be read more than once', () => {
-    const text = new TextPieces(place.path(place.write('f', whole)), 4);
+    const text = new TextPieces(place.path(place.write('f', whole)), 5);
     const [first] = text;
-    expect([first, [...text].join('')]).toEqual(['naï', whole]);
+    expect([first, [...text].join('')]).toEqual(['naïv', whole]);
   });
   it.each([
     ['an invalid byte', bytes('ab\n\ufffdc', 0xff, 'd'), 'f:2:3: the byte 0xff is not valid UTF-8'],
@@ -112,5 +120,9 @@ describe('a file that is read in chunks', () => {
   ])('with %s is rejected with a position', (_, given, message) =>
     expect(() => pieces(given, 4)).toThrow(expect.objectContaining({ message: expect.stringContaining(message) })),
   );
+  it.each([1, 2, 3, 5, 6, 7])('of %i bytes locates an invalid byte beside the end of a chunk', (size) => {
+    expect(() => pieces(bytes('a\n🙈', 0x80, 'b'), size)).toThrow('f:2:3: the byte 0x80 is not');
+    expect(() => pieces(bytes('a\n€€', 0xf0, 0x9f, 0x99, 'b'), size)).toThrow('f:2:3: the byte 0xf0 is not');
+  });
   it('must exist', () => expect(() => [...new TextPieces(place.path('none'))]).toThrow(/no such file/));
 });

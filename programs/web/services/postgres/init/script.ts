@@ -1,9 +1,10 @@
-import { isUtf8, type Buffer } from 'node:buffer';
+import type { Buffer } from 'node:buffer';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { UsageError } from '../../../../../base/errors.js';
+import { decodeText } from '../../../../../base/text-decoding.js';
 import { locationText, shownPath } from '../../../../javascript/process/call-site.js';
 import type { Location, SourceText } from '../../../../shell/source.js';
 import { findBinaries } from '../real/binaries.js';
@@ -36,13 +37,14 @@ export class ServerError extends UsageError {
 }
 
 /**
- * Reads a file, which may be compressed, an archive of pg_dump, or saved in an encoding of Windows. As on the wire, each
- * character of the text stands for a byte.
+ * Reads a file, which may be compressed or an archive of pg_dump. As on the wire, each character of the text stands for
+ * a byte.
  */
 export function readScript(file: string): SourceText {
   try {
-    return { file, line: 1, text: decoded(unpacked(readFileSync(file))).replaceAll('\r\n', '\n') };
+    return { file, line: 1, text: decoded(file, unpacked(readFileSync(file))).replaceAll('\r\n', '\n') };
   } catch (error) {
+    if (error instanceof UsageError && error.code === 'encoding') throw error;
     throw new UsageError('postgres', `cannot read ${shownPath(file)}: ${(error as Error).message.trim()}`);
   }
 }
@@ -57,13 +59,10 @@ function unpacked(bytes: Buffer): Buffer {
   return execFileSync(join(findBinaries().folder, 'pg_restore'), ['-f', '-'], options);
 }
 
-function decoded(bytes: Buffer): string {
-  const text = bytes.toString('latin1');
-  // Without `stream`, some versions of Node decode Windows-1252 as Latin-1.
-  const from = (encoding: string): string => onWire(new TextDecoder(encoding).decode(bytes, { stream: true }));
-  if (text.startsWith('\xfe\xff') || bytes[0] === 0) return from('utf-16be');
-  if (text.startsWith('\xff\xfe') || bytes[1] === 0) return from('utf-16le');
-  return isUtf8(bytes) || NAMES_ENCODING.test(text) ? text.replace(UTF8_BYTE_ORDER_MARK, '') : from('windows-1252');
+function decoded(file: string, bytes: Buffer): string {
+  const raw = bytes.toString('latin1');
+  const text = NAMES_ENCODING.test(raw) ? raw : onWire(decodeText(shownPath(file), bytes));
+  return text.replace(UTF8_BYTE_ORDER_MARK, '');
 }
 
 /** Lists what a script may mean by a path. One in a container, such as `/docker-entrypoint-initdb.d/a.sql`, is found by its end. */

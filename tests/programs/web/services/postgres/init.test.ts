@@ -137,7 +137,8 @@ describe.skipIf(lacksPostgres)('scripts', () => {
       '2.sql': '-- migrate:up\nlock t;\n-- migrate:down\ndrop table t;',
       '3.sql': 'begin; grant all on database shop to public; commit; insert into t select current_database()',
     });
-    const encoded = [utf16(), utf16().swap16(), Buffer.from(insert.replace('€', '\x80'), 'latin1'), gzipSync(insert)];
+    const declared = Buffer.from(`set client_encoding = 'WIN1252';\n${insert.replace('€', '\x80')}`, 'latin1');
+    const encoded = [utf16(), utf16().swap16(), declared, gzipSync(insert)];
     encoded.forEach((bytes, i) => writeFileSync(join(folder, `1${i}.sql`), bytes));
     const setup = { db: { init: folder } };
     expect(await linesOf(query('table t'), setup)).toEqual(['shop é€ é€ é€ é€']);
@@ -145,6 +146,12 @@ describe.skipIf(lacksPostgres)('scripts', () => {
     await expect(runScript(query('table pg_stat_statements'), setup)).rejects.toThrow(
       'the function pg_stat_statements',
     );
+  });
+
+  test('a file in an encoding that it does not name is refused', async () => {
+    const file = join(folderWith({}), 'a.sql');
+    writeFileSync(file, Buffer.from("select 1;\nselect '\xe9'", 'latin1'));
+    await expect(runScript('', { db: { init: file } })).rejects.toThrow('a.sql:2:9: the byte 0xe9 is not valid UTF-8');
   });
 
   test.each([

@@ -74,6 +74,10 @@ export class TraceBuilder implements TableTarget {
     this.repeatedHour = new RepeatedHour(this.calendar);
   }
 
+  get timeZone(): string | undefined {
+    return this.calendar.options.timeZone;
+  }
+
   get isDayFirst(): boolean {
     return this.calendar.order.isDayFirst;
   }

@@ -3,47 +3,6 @@ export type Cells = readonly string[];
 /** Separates the values in a cell that holds a JSON array. */
 export const LIST_SEPARATOR = '\u001f';
 
-/** The cells of one line of CSV. */
-export interface SplitLine {
-  readonly cells: Cells;
-  /** True if the last cell is quoted and continues on the next line. */
-  readonly isOpen: boolean;
-  /** True if a closing quote is followed by more text in the same cell. */
-  readonly isMalformed: boolean;
-}
-
-/**
- * Splits a line as in RFC 4180, and trims the cells. A quote is special only at the start of a cell, so `3.5" disk` is
- * read literally.
- */
-export function splitLine(line: string, separator: string): SplitLine {
-  const cells: string[] = [];
-  let isMalformed = false;
-  for (let at = 0; at <= line.length;) {
-    while (line[at] === ' ') at++;
-    let quoted: string | null = null;
-    if (line[at] === '"') {
-      const close = closingQuote(line, at + 1);
-      if (close < 0) return { cells: [...cells, line.slice(at + 1)], isOpen: true, isMalformed };
-      quoted = line.slice(at + 1, close).replaceAll('""', '"');
-      at = close + 1;
-    }
-    const next = line.indexOf(separator, at);
-    const rest = line.slice(at, next < 0 ? line.length : next);
-    isMalformed ||= quoted !== null && rest.trim() !== '';
-    cells.push(((quoted ?? '') + rest).trim());
-    at += rest.length + 1;
-  }
-  return { cells, isOpen: false, isMalformed };
-}
-
-/** Returns the offset of the first quote that is not doubled, or -1. */
-export function closingQuote(text: string, from: number): number {
-  let at = text.indexOf('"', from);
-  while (at >= 0 && text[at + 1] === '"') at = text.indexOf('"', at + 2);
-  return at;
-}
-
 const WORD = /"([^"]*)"(?!\S)|\d{1,4}[-/.]\d\d?[-/.]\d{1,4} \d\d?:\d\d\S*(?: (?:[AP]M|UTC|[+-]\d{4})(?!\S))?|\S+/gi;
 
 /** Splits a line at whitespace. A quoted string is one cell, and so is a date with its time of day. */

@@ -1,7 +1,8 @@
 import { UsageError } from '../../../engine/index.js';
 import { dateIn } from '../time/dates.js';
 import { isRowOfNumbers, numberIn, type Cells } from './cells.js';
-import { DelimitedRows } from './delimited-rows.js';
+import { separatorOf } from './csv.js';
+import { DelimitedRows, isComment } from './delimited-rows.js';
 import type { InputLog } from './input-log.js';
 import { isMarkdown, MARKDOWN } from './markdown.js';
 import { Row } from './row.js';
@@ -11,8 +12,6 @@ import type { Layout, NamedColumns, Preview, TableFormat } from './table.js';
 export const TITLE_ROWS_MAX = 20;
 /** Wider rows are offered only to the formats that expect them. */
 const NARROW_CELLS_MAX = 2_500;
-/** Candidate separators, least ambiguous first. */
-const SEPARATORS = ['\t', ';', ',', '|'];
 
 export interface NumberedRow {
   readonly cells: Cells;
@@ -47,12 +46,12 @@ export class DelimitedPreview {
 
   /** @param text complete lines only */
   constructor(text: string, log: InputLog, linesBefore: number) {
-    const separators = SEPARATORS.filter((separator) => text.includes(separator)).map((separator) =>
-      separator === '|' && isMarkdown(text) ? MARKDOWN : separator,
-    );
-    const splits = separators.map((separator) => split(text, separator, log, linesBefore));
-    const ranked = splits.filter((one) => regularity(one) > 0).sort((a, b) => regularity(b) - regularity(a));
-    this.splits = [...ranked, split(text, null, log, linesBefore)];
+    const hasMarkdown = text.includes('|') && isMarkdown(text);
+    const found = separatorsOf(text).map((separator) => (separator === '|' && hasMarkdown ? MARKDOWN : separator));
+    // A Markdown table may follow any amount of prose.
+    const separators = new Set(hasMarkdown ? [...found, MARKDOWN] : found);
+    const splits = [...separators].map((separator) => split(text, separator, log, linesBefore));
+    this.splits = [...splits.filter(dividesMostRows), split(text, null, log, linesBefore)];
   }
 
   /** Tries the separators and the formats in order. Returns null if no format matches. */
@@ -76,16 +75,22 @@ export class DelimitedPreview {
   }
 }
 
+/** Returns the separators of the lines with which the table may start, the most frequent first. Titles have their own. */
+function separatorsOf(text: string): string[] {
+  const lines = text.split(/[\r\n]+/).filter((line) => line !== '' && !isComment(line));
+  const counts = new Map<string, number>();
+  for (const separator of lines.slice(0, 2 * TITLE_ROWS_MAX).map(separatorOf))
+    if (separator !== undefined) counts.set(separator, (counts.get(separator) ?? 0) + 1);
+  return [...counts].sort(([, many], [, more]) => more - many).map(([separator]) => separator);
+}
+
 function split(text: string, separator: string | null, log: InputLog, linesBefore: number): Split {
   const rows: NumberedRow[] = [];
-  let comment: NumberedRow | undefined;
+  let lastComment: { readonly text: string; readonly line: number } | undefined;
   const sink = {
     row: (row: Row, line: number): void => void rows.push({ cells: row.cells(), line }),
     comment(whole: string, line: number): void {
-      if (rows.length > 0) return;
-      const row = new Row(separator);
-      row.take(whole, 1, whole.length);
-      comment = { cells: row.cells(), line };
+      if (rows.length === 0 && isComment(whole)) lastComment = { text: whole, line };
     },
   };
   try {
@@ -94,6 +99,9 @@ function split(text: string, separator: string | null, log: InputLog, linesBefor
     // The quotes may be malformed only with this separator. If not, the error recurs when the table is read.
     if (!(error instanceof UsageError)) throw error;
   }
+  const [comment] = lastComment
+    ? split(`${lastComment.text.replace(/^#+/, ' ')}\n`, separator, log, lastComment.line - 1).rows
+    : [];
   return { separator, rows, comment };
 }
 
@@ -103,12 +111,9 @@ function usualWidth(rows: readonly NumberedRow[]): number {
   return [...counts].sort(([a, many], [b, more]) => more - many || b - a)[0]?.[0] ?? 0;
 }
 
-/** The number of rows that have the usual number of cells; 0 if most rows were not split at all. */
-function regularity({ rows }: Split): number {
-  const divided = rows.filter(({ cells }) => cells.length > 1);
-  if (2 * divided.length < rows.length - TITLE_ROWS_MAX) return 0;
-  const width = usualWidth(divided);
-  return divided.filter(({ cells }) => cells.length === width).length;
+function dividesMostRows({ rows }: Split): boolean {
+  const divided = rows.filter(({ cells }) => cells.length > 1).length;
+  return divided > 0 && 2 * divided >= rows.length - TITLE_ROWS_MAX;
 }
 
 function findIn<Into>(

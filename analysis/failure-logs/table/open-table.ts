@@ -35,6 +35,8 @@ export interface TableTarget {
   readonly log: InputLog;
   /** True if dates such as 01/02/2024 start with the day. */
   readonly isDayFirst?: boolean;
+  /** The zone that the user has named. */
+  readonly timeZone?: string | undefined;
   /** Assigns the node of the row just read to a zone. */
   zone?(zone: string, line: number): void;
 }
@@ -68,7 +70,7 @@ export class OpenTable<Into extends TableTarget> implements RowSink {
   ) {
     this.counts.otherLines = titleRows;
     this.filters = (options.where ?? [])
-      .map((condition) => rowFilter(condition, () => into.isDayFirst === true))
+      .map((condition) => rowFilter(condition, () => into.isDayFirst === true, into.timeZone))
       .map((filter) => ({ ...filter, index: this.column(filter.column) }));
     this.zones = (options.zone ?? []).map((name) => this.column(name));
     this.roles = { ...table.layout.roles, zone: this.zones, filter: this.filters.map(({ index }) => index) };

@@ -1,4 +1,4 @@
-import { numberIn, splitLine, splitWords, type Cells } from './cells.js';
+import { numberIn, splitWords, type Cells } from './cells.js';
 import { withoutGroups } from './digit-groups.js';
 import { MARKDOWN, markdownCells } from './markdown.js';
 
@@ -11,14 +11,10 @@ const POWERS_OF_TEN = Array.from({ length: DIGITS_MAX + 1 }, (_, power) => Numbe
 
 /**
  * A reusable view of one table row. It stores cell offsets and extracts a cell only on demand, because most cells of a
- * large trace are never read. The slow path, for quoted cells and unusual numbers, is in `cells.ts`.
+ * large trace are never read. Lines of CSV that have quotes are parsed in `csv.ts`.
  */
 export class Row {
   length = 0;
-  /** True if the last cell is quoted and continues on the next line. */
-  isOpen = false;
-  /** True if a quoted cell has text after its closing quote. */
-  isMalformed = false;
   /** The JSON value that the row was made from, if any. */
   record: unknown;
   private text = '';
@@ -37,12 +33,10 @@ export class Row {
     this.code = separator === null ? -1 : separator.charCodeAt(0);
   }
 
-  /** Points the row at the line between offsets `from` and `to`. */
+  /** Points the row at the line between offsets `from` and `to`. In CSV, a quote is an ordinary character here. */
   take(text: string, from: number, to: number): void {
     this.text = text;
     this.length = 0;
-    this.isOpen = false;
-    this.isMalformed = false;
     if (this.separator === null) return this.takeWords(text, from, to);
     if (this.separator === MARKDOWN) return this.takeCells(markdownCells(text.slice(from, to)));
     const { begins, ends, code: separator } = this;
@@ -51,19 +45,22 @@ export class Row {
     let hasBlanks = false;
     for (let at = from; at < to; at++) {
       const code = text.charCodeAt(at);
-      if (code > QUOTE && code !== separator) continue;
+      if (code > BLANK && code !== separator) continue;
       if (code === separator) {
         begins[count] = begin;
         ends[count++] = at;
         begin = at + 1;
-      } else if (code === QUOTE) return this.takeQuoted(text.slice(from, to), this.separator);
-      else hasBlanks ||= code <= BLANK;
+      } else hasBlanks = true;
     }
     begins[count] = begin;
     ends[count++] = to;
     this.length = count;
-    if (!hasBlanks) return;
-    for (let index = 0; index < count; index++)
+    if (hasBlanks) this.trimCells();
+  }
+
+  trimCells(): void {
+    const { text, begins, ends } = this;
+    for (let index = 0; index < this.length; index++)
       if (text.charCodeAt(begins[index]!) <= BLANK || text.charCodeAt(ends[index]! - 1) <= BLANK) this.trim(index);
   }
 
@@ -81,19 +78,12 @@ export class Row {
     }
   }
 
-  private takeQuoted(line: string, separator: string): void {
-    const { cells, isOpen, isMalformed } = splitLine(line, separator);
-    this.takeCells(cells);
-    this.isOpen = isOpen;
-    this.isMalformed = isMalformed;
-  }
-
   /** Points the row at cells that have already been split. */
   takeCells(cells: Cells): void {
-    this.text = cells.join('');
+    let text = '';
     this.length = 0;
-    let begin = 0;
-    for (const cell of cells) this.add(begin, (begin += cell.length));
+    for (const cell of cells) this.add(text.length, (text += cell).length);
+    this.text = text;
   }
 
   private add(begin: number, end: number): void {

@@ -1,4 +1,3 @@
-import { STRAY_BYTE, strayByte } from '../../../checkers/formats/stray-bytes.js';
 import { nearest } from '../../../harness/nearest.js';
 import { quoted, type Cells } from './cells.js';
 import { digitGroupsOf } from './digit-groups.js';
@@ -10,7 +9,7 @@ import { cellsOfRecord, isJson, jsonRecords } from './json-rows.js';
 import { MARKDOWN } from './markdown.js';
 import { OpenTable, type RowOptions, type TableTarget } from './open-table.js';
 import type { Reading } from './reading.js';
-import { rowFilter } from './row-filter.js';
+import { filteredColumn } from './row-filter.js';
 import { Row } from './row.js';
 import { columnNamed, type NamedColumns, type TableFormat } from './table.js';
 
@@ -76,7 +75,7 @@ export function previewOf(
   linesBefore: number,
 ): JsonPreview | DelimitedPreview {
   if (!isJson(text)) return new DelimitedPreview(text, log, linesBefore);
-  const filtered = (options.where ?? []).map((condition) => rowFilter(condition, () => false).column);
+  const filtered = (options.where ?? []).flatMap(filteredColumn);
   const names = [...Object.values(options.columns ?? {}).flat(), ...filtered, ...(options.zone ?? [])];
   return new JsonPreview(text, log, options.records, names);
 }
@@ -103,8 +102,7 @@ export class TableReader<Into extends TableTarget> {
     return this.table?.hasRows === true;
   }
 
-  take(text: string): void {
-    const piece = withWindows1252(text, this.into.log);
+  take(piece: string): void {
     if (this.rows !== undefined) this.rows.take(piece);
     else if (this.start.add(piece)) this.begin();
   }
@@ -181,22 +179,4 @@ export class TableReader<Into extends TableTarget> {
     if (unknown !== undefined) this.into.log.fail(null, `unknown column ${quoted(unknown)}`, nearest(unknown, header));
     return this.unrecognized(header);
   }
-}
-
-/** The characters of the bytes 0x80 to 0x9f. The others are as in Latin-1. */
-const WINDOWS_1252 = '€\u0081‚ƒ„…†‡ˆ‰Š‹Œ\u008dŽ\u008f\u0090‘’“”•–—˜™š›œ\u009džŸ';
-
-/**
- * Reads the escaped bytes that are not valid UTF-8 as Windows-1252, in which spreadsheets often save tables. Each byte
- * has its own character, so names in another code page look wrong, but stay distinct.
- */
-function withWindows1252(text: string, log: InputLog): string {
-  if (!STRAY_BYTE.test(text)) return text;
-  log.note(
-    'some bytes are not valid UTF-8, and were read as Windows-1252; if names look wrong, save the file as UTF-8',
-  );
-  return text.replaceAll(new RegExp(STRAY_BYTE, 'gu'), (escape) => {
-    const byte = strayByte(escape);
-    return WINDOWS_1252[byte - 0x80] ?? String.fromCharCode(byte);
-  });
 }

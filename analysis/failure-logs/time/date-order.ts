@@ -51,12 +51,12 @@ export class DateOrder {
    *
    * @throws SecondPass if the date shows that the earlier ones were read in the wrong order
    */
-  parse(cell: string, line: number): ParsedDate | null {
-    const date = dateIn(cell, this.isDayFirst);
+  parse(cell: string, line: number, timeZone: string | undefined): ParsedDate | null {
+    const date = dateIn(cell, this.isDayFirst, timeZone);
     if (date?.hasOrder === false) return date;
     this.isUsed ||= date !== null;
     if (this.proof !== null) return date;
-    const swapped = dateIn(cell, !this.isDayFirst);
+    const swapped = dateIn(cell, !this.isDayFirst, timeZone);
     if (date === null && swapped !== null) {
       const message = `${this.log.locate(line)}: ${quoted(cell)} shows that the dates do not start with the ${this.first}`;
       throw new SecondPass(message, `pass ${this.otherFlag}`, { dayFirst: !this.isDayFirst });

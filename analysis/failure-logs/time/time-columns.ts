@@ -7,6 +7,7 @@ import { dateIn } from './dates.js';
 import { inferUnit, isSpreadsheetDate, unixUnitOf, type InferredUnit } from './infer-unit.js';
 import { TimeZone } from './time-zone.js';
 import { timeInSeconds, unitText, type Unit } from './units.js';
+import { zoneChoices, type StatedZone } from './zone-abbreviations.js';
 
 /** Options for parsing the times in a failure trace. */
 export interface TimeOptions {
@@ -14,7 +15,7 @@ export interface TimeOptions {
   readonly unit?: Unit;
   /** Whether dates such as 01/02/2024 start with the day. Default: inferred from the dates, or else false. */
   readonly dayFirst?: boolean;
-  /** The time zone of dates that have no UTC offset, such as `Europe/Berlin`. Default: UTC. */
+  /** The time zone of dates that have no UTC offset, or an ambiguous one such as CST, as in `Europe/Berlin`. Default: UTC. */
   readonly timeZone?: string;
   /**
    * A zone whose clocks went back when those of the log did.
@@ -46,6 +47,20 @@ export class Calendar {
     this.order = new DateOrder(options.dayFirst, log);
     const name = options.timeZone ?? options.guessedTimeZone;
     this.zone = name === undefined ? null : new TimeZone(name);
+  }
+
+  /**
+   * Adds a note if a date's zone is ambiguous, and was given its usual meaning.
+   *
+   * @throws UsageError if it has no usual meaning
+   */
+  checkZone({ ambiguous: zone, isNamed }: StatedZone, cell: string, line: number): void {
+    if (zone === undefined) return;
+    if (isNamed === true) return void this.log.applicable.add('timeZone');
+    const { abbreviation, usual } = zone;
+    if (usual === undefined)
+      this.log.fail(line, `${abbreviation} in ${quoted(cell)} stands for several time zones`, zoneChoices(zone));
+    this.log.note(`${abbreviation} was read as in ${usual}; for its other meaning, ${zoneChoices(zone)}`);
   }
 }
 
@@ -163,11 +178,13 @@ export class TimeColumns {
   }
 
   private parse(cell: string, line: number): number | null {
-    const date = this.calendar.order.parse(cell, line);
+    const date = this.calendar.order.parse(cell, line, this.calendar.options.timeZone);
     if (date !== null) {
       if (!this.hasDates) this.calendar.log.remark('a date among numeric times; converted to Unix time', line, ROWS);
-      if (date.hasOffset) this.counts.withOffset++;
-      return date.hasOffset ? date.seconds : this.fromLocal(date.seconds);
+      if (date.zone === undefined) return this.fromLocal(date.seconds);
+      this.calendar.checkZone(date.zone, cell, line);
+      this.counts.withOffset++;
+      return date.seconds;
     }
     // A number among dates is accepted only if it is a date in another notation.
     const number = numberIn(cell);

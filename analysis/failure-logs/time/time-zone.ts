@@ -1,3 +1,5 @@
+import { IANAZone } from 'luxon';
+import { getOrInsert } from '../../../base/maps.js';
 import { UsageError } from '../../../engine/index.js';
 
 /** UTC offsets change only on a quarter-hour boundary. */
@@ -6,20 +8,18 @@ const DAY = 86_400;
 
 /** An IANA time zone, used to convert local times to UTC. All times are in seconds. */
 export class TimeZone {
-  private readonly format: Intl.DateTimeFormat;
+  private readonly zone: IANAZone;
   private readonly offsets = new Map<number, number>();
 
   /** @throws UsageError if the name is unknown */
   constructor(name: string) {
-    try {
-      this.format = new Intl.DateTimeFormat('en-US', { timeZone: name, timeZoneName: 'longOffset' });
-    } catch {
+    this.zone = IANAZone.create(name);
+    if (!this.zone.isValid)
       throw new UsageError(
         'option',
         `unknown time zone ${JSON.stringify(name)}`,
         'use an IANA name such as Europe/Berlin',
       );
-    }
   }
 
   /**
@@ -41,15 +41,14 @@ export class TimeZone {
     return later > instant && this.offsetAt(later) < offset ? later : null;
   }
 
-  /** Returns the offset from UTC in seconds. */
+  /** Returns the offset from UTC in seconds. Looking one up is slow, and most days have only one. */
   private offsetAt(instant: number): number {
-    const quarter = Math.floor(instant / QUARTER);
-    const known = this.offsets.get(quarter);
-    if (known !== undefined) return known;
-    const [, sign, hours = '0', minutes = '0'] =
-      /GMT([+-])(\d\d):(\d\d)/.exec(this.format.format(quarter * QUARTER * 1_000)) ?? [];
-    const offset = (sign === '-' ? -1 : 1) * (Number(hours) * 3_600 + Number(minutes) * 60);
-    this.offsets.set(quarter, offset);
-    return offset;
+    const midnight = Math.floor(instant / DAY) * DAY;
+    const offset = this.lookUp(midnight);
+    return offset === this.lookUp(midnight + DAY) ? offset : this.lookUp(Math.floor(instant / QUARTER) * QUARTER);
+  }
+
+  private lookUp(instant: number): number {
+    return getOrInsert(this.offsets, instant / QUARTER, () => Math.round(60 * this.zone.offset(instant * 1_000)));
   }
 }

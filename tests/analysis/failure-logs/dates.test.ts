@@ -24,6 +24,8 @@ describe('a date', () => {
     '26-Sep-03 16:40',
     '26-SEP-03 04.40.00 PM',
     '26 September 2003 16:40',
+    'Sept. 26, 2003 16:40',
+    '2003-09-26 22:10 +530',
     'Sep 26, 2003 - 09:40 PDT',
     'Friday, September 26th, 2003 at 4:40pm',
     'Sep 26, 2003 @ 16:40:00.000',
@@ -39,7 +41,7 @@ describe('a date', () => {
     '2003-02-29',
     '03-09-26',
     'Sep 26 16:40',
-    '2003-09-26 16:40 IST',
+    '2003-09-26 16:40 XYZT',
     '2003-09-26 25:00',
     'soon',
     '',
@@ -80,6 +82,40 @@ describe('a date', () => {
       }),
       { seed: 1, numRuns: 2_000 },
     );
+  });
+});
+
+describe('an abbreviation of several time zones', () => {
+  const table = (end: string) => `start,end\n2024-03-01T09:00:00+08:00,${end}`;
+
+  it.each([
+    ['2024年3月1日 10:00 CST', 'Asia/Shanghai'],
+    ['2024-02-29 20:00 CST', 'America/Chicago'],
+    ['2024-03-01 07:30 IST', 'Asia/Kolkata'],
+  ])('is refused in %s, unless the zone is named', (end, timeZone) => {
+    const refusal = new RegExp(
+      `^x.csv:2: .ST in "${end}" stands for several time zones \\(pass --time-zone .*${timeZone}`,
+    );
+    expect(errorOf(table(end))).toMatch(refusal);
+    expect(errorOf(table(end), { timeZone: 'Europe/Berlin', skipBadRows: true })).toMatch(refusal);
+    expect(readTrace(table(end), { timeZone })).toMatchObject({ seconds: 3_600, remarks: [] });
+  });
+
+  it('has its usual meaning, with a note, if the other is rare', () => {
+    expect(readTrace(table('2024-02-29 18:00 PST'))).toMatchObject({
+      seconds: 3_600,
+      notes: expect.stringContaining('PST was read as in America/Los_Angeles; for its other meaning, pass --time-zone'),
+    });
+    expect(readTrace(table('2024-03-01 10:00 PST'), { timeZone: 'Asia/Manila' })).toMatchObject({
+      seconds: 3_600,
+      notes: expect.not.stringContaining('PST'),
+    });
+  });
+
+  it('has the same meaning in a filter', () => {
+    const where = ['end<2024-03-01 02:30Z'];
+    expect(errorOf(table('2024-03-01 10:00 CST'), { where })).toContain('--time-zone');
+    expect(readTrace(table('2024-03-01 10:00 CST'), { where, timeZone: 'Asia/Shanghai' }).seconds).toBe(3_600);
   });
 });
 

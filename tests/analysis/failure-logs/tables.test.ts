@@ -69,6 +69,15 @@ describe('a table of outages', () => {
     ],
     ['spaces, and dates with times', `node  start                end\na     ${T0}  ${T1}\nb     ${T2}  ${T3}`],
     ['Markdown', '| start | end | node |\n|---|---|---|\n| 0 | 600 | a |\n| 3600 | 5400 | b |'],
+    ['spaces around quoted cells', 'start, end, notes, node\n0, 600, "x, y" , a\n3600, 5400, "", "b" '],
+    ['text after a closing quote', 'start,notes,end,node\n0,"Big" outage,600,a\n3600,"x,y",5400,b'],
+    ['an open quote in a comment', 'start,end,node\n0,600,a\n# see,"notes\n3600,5400,"b"'],
+    ['a quoted number sign', 'channel,start,end,node\n"#ops",0,600,a\n"#db",3600,5400,b'],
+    ['more decimal commas than semicolons', 'node;start;end\na;0,0;600,0\nb;3600,0;5400,0'],
+    [
+      'Markdown after long prose',
+      `${'Some prose, at length.\n'.repeat(50)}| start | end | node |\n|--|--|--|\n| 0 | 600 | a |\n| 3600 | 5400 | b |`,
+    ],
     ['a commented header', '# start,end,node\n0,600,a\n3600,5400,b'],
     ['a repeated header', 'start,end,node\n0,600,a\nstart,end,node\n3600,5400,b'],
     [
@@ -159,6 +168,11 @@ describe('a table of outages', () => {
     [`start,end\n0001-01-01 00:00,${T0}`, 'x.csv:2: expected a time in the same era'],
     ['0 a upp\n10 a down\n20 a up', 'x.csv:1: expected up or down in column 3, got "upp"'],
   ])('asks rather than guesses: %j', (text, message) => expect(errorOf(text)).toContain(message));
+
+  it.each([7, 1_000, 100_000])('locates an error after many quoted line breaks, in chunks of %i characters', (size) => {
+    const rows = '0,600,a,"first\r\n# second, ""line"" too"\r\n# comment\r\n\r\n'.repeat(2_000);
+    expect(errorOf(chunks(`start,end,node,notes\r\n${rows}soon,9,c,`, size))).toMatch(/^x.csv:8002: expected a time/);
+  });
 
   it('is refused if its first line is too long to be a row', () => {
     expect(errorOf('x '.repeat(3_000_000))).toContain(

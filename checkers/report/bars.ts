@@ -1,3 +1,4 @@
+import { columnsOf, paddedEnd } from '../../base/terminal-width.js';
 import type { ShownOperation } from '../linearizability/verdict.js';
 import { legible } from './legible.js';
 import type { Painter } from './paint.js';
@@ -29,14 +30,14 @@ export function drawBars(
   const names = shown.map((operation) =>
     legible(operation.node ?? clients?.get(operation.process) ?? `p${operation.process}`),
   );
-  const nameWidth = Math.max(...names.map((name) => name.length));
-  const inside = layout(shown, evidence.cut, (operation) => label(operation).length + 4);
+  const nameWidth = Math.max(...names.map(columnsOf));
+  const inside = layout(shown, evidence.cut, (operation) => columnsOf(label(operation)) + 4);
   const fits = MARGIN.length + nameWidth + 1 + inside.width + 6 <= columnsMax;
   const places = fits ? inside : layout(shown, evidence.cut, () => 2);
   const lines = shown.map((operation, i) => {
     const bar = fits ? labelled(operation, places, i) : bare(operation, places, i);
     const at = operation.id === evidence.fitsNowhere;
-    const text = `${MARGIN}${(names[i] as string).padEnd(nameWidth)} ${bar}`.trimEnd();
+    const text = `${MARGIN}${paddedEnd(names[i] as string, nameWidth)} ${bar}`.trimEnd();
     return at ? `${paint.bad(text)}      ${evidence.why}` : text;
   });
   const hidden = evidence.part.length - shown.length;
@@ -95,7 +96,7 @@ function labelled(operation: ShownOperation, places: Layout, i: number): string 
   const to = places.to[i] as number;
   const end = Math.min(to, places.width - 1);
   const text = ` ${label(operation)} `;
-  const room = end - from - 1 - text.length;
+  const room = end - from - 1 - columnsOf(text);
   const left = Math.floor(room / 2);
   return `${' '.repeat(from)}|${'—'.repeat(left)}${text}${'—'.repeat(room - left)}${to === Infinity ? '…' : '|'}`;
 }

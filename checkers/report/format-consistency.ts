@@ -1,3 +1,4 @@
+import { columnsOf } from '../../base/terminal-width.js';
 import { formatMillis } from '../../base/format-time.js';
 import type { ConsistencyResult, LevelVerdict } from '../consistency/consistency.js';
 import type { Unjudged } from '../consistency/finding.js';
@@ -85,7 +86,7 @@ function ofOtherOperations({ levels }: ConsistencyResult, paint: Painter, column
   const lines = [''];
   for (const [i, name] of names.entries()) {
     const text = `${name}${i === names.length - 1 ? '' : ', '}`;
-    if (`    ${lines.at(-1)}${text}`.length > columnsMax) lines.push('');
+    if (columnsOf(`    ${lines.at(-1)}${text}`) > columnsMax) lines.push('');
     lines[lines.length - 1] += text;
   }
   const [first = '', ...rest] = lines.map((line) => line.trimEnd());

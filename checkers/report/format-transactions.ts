@@ -1,3 +1,4 @@
+import { clipped, columnsOf } from '../../base/terminal-width.js';
 import type { Spent } from '../budget.js';
 import { describeImplication } from '../lattice.js';
 import type { FormatOptions } from './format-verdict.js';
@@ -126,7 +127,7 @@ function row(
           : isolationLevels[level];
   // Truncate prose at the end, not in the middle as `shorten` does for values.
   const room = columns - NAME_WIDTH - 5;
-  const shown = why.length <= room ? why : `${why.slice(0, room - 1).trimEnd()}…`;
+  const shown = columnsOf(why) <= room ? why : `${clipped(why, room - 1).trimEnd()}…`;
   return `  ${mark(verdict, paint)} ${level.padEnd(NAME_WIDTH)} ${paint.dim(shown)}`;
 }
 

@@ -1,4 +1,5 @@
 import { styleText } from 'node:util';
+import { clipped } from '../../base/terminal-width.js';
 import { legible } from '../../checkers/report/legible.js';
 import type { Terminal } from '../../analysis/report/text/terminal.js';
 
@@ -46,7 +47,7 @@ export function terminalOf({ stdout, stderr, env }: Outlet): Terminal {
     paint: (style, text) => (colour ? styleText(style, text, { validateStream: false }) : text),
     progress(text, isLogged = false) {
       if (stderr.isTTY !== true) return isLogged ? logProgress(text) : undefined;
-      stderr.write(`\r\x1b[2K${legible(text).slice(0, Math.max(20, (stderr.columns ?? 80) - 1))}`);
+      stderr.write(`\r\x1b[2K${clipped(legible(text), Math.max(20, (stderr.columns ?? 80) - 1))}`);
       hasStatusLine = true;
     },
     settle,

@@ -1,9 +1,8 @@
+import { columnsOf, paddedEnd, paddedStart } from '../../../base/terminal-width.js';
 import { formatLongDuration } from '../../../engine/time.js';
 import type { Terminal } from './terminal.js';
 
 export { counted } from '../../../checkers/values.js';
-
-const COLOUR_CODE = new RegExp(`${'\u001b'}\\[\\d+m`, 'g');
 
 const LABEL_WIDTH = 13;
 const COLUMNS_MAX = 120;
@@ -32,7 +31,7 @@ export function proseWidth(terminal: Terminal): number {
 }
 
 export function label(name: string, text: string, terminal: Terminal): string {
-  return `  ${terminal.paint('dim', name.padEnd(LABEL_WIDTH))}${text}`;
+  return `  ${terminal.paint('dim', paddedEnd(name, LABEL_WIDTH))}${text}`;
 }
 
 /** Formats a label followed by a list of items, wrapping between items. */
@@ -70,7 +69,7 @@ export function fittedHeadline(text: string, terminal: Terminal): string {
 
 function wrappedAtGaps(text: string, width: number): string[] {
   const lines = [''];
-  const fits = (line: string): boolean => line.replace(COLOUR_CODE, '').length <= width;
+  const fits = (line: string): boolean => columnsOf(line) <= width;
   // Keep each group of words together if it fits on one line.
   const pieces = text
     .split(/(?<=\S)(?= {2})/)
@@ -109,10 +108,12 @@ export function linesOf(text: string, width: number): string[] {
 
 function filled(words: readonly string[], between: string, width: number): string[] {
   const lines: string[] = [];
+  let used = 0;
   for (const word of words) {
-    const last = lines.at(-1);
-    if (last !== undefined && last.length + word.length + 1 <= width) lines[lines.length - 1] = last + between + word;
-    else lines.push(word);
+    const columns = columnsOf(word);
+    const fits = lines.length > 0 && used + columns + 1 <= width;
+    lines.push(fits ? lines.pop()! + between + word : word);
+    used = fits ? used + between.length + columns : columns;
   }
   return lines;
 }
@@ -122,7 +123,7 @@ export function copyLines(reproduce: string, look: string | null, terminal: Term
   const one = `  ${terminal.paint('dim', 'reproduce:')} ${reproduce}`;
   if (look === null) return [one];
   const two = `${terminal.paint('dim', 'visualize:')} ${look}`;
-  const length = `  reproduce: ${reproduce}      visualize: ${look}`.length;
+  const length = columnsOf(`  reproduce: ${reproduce}      visualize: ${look}`);
   return length <= proseWidth(terminal) ? [`${one}      ${two}`] : [one, `  ${two}`];
 }
 
@@ -149,8 +150,8 @@ export function roundText(value: number): string {
 
 /** Aligns rows in columns. A column is right-aligned unless its entry in `isLeft` is true. */
 export function aligned(rows: readonly (readonly string[])[], isLeft = [true], gap = '   '): string[] {
-  const widths = rows[0]!.map((_, i) => Math.max(...rows.map((row) => row[i]?.length ?? 0)));
+  const widths = rows[0]!.map((_, i) => Math.max(...rows.map((row) => columnsOf(row[i] ?? ''))));
   return rows.map((row) =>
-    row.map((cell, i) => (isLeft[i] ? cell.padEnd(widths[i]!) : cell.padStart(widths[i]!))).join(gap),
+    row.map((cell, i) => (isLeft[i] ? paddedEnd(cell, widths[i]!) : paddedStart(cell, widths[i]!))).join(gap),
   );
 }

@@ -1,3 +1,4 @@
+import { clipped, columnsOf, paddedEnd } from '../../../base/terminal-width.js';
 import type { PartitionCount } from '../../failure-logs/links/count-partitions.js';
 import type { LinkSummary, PairSummary } from '../../failure-logs/links/link-summary.js';
 import type { LinkPeriod } from '../../failure-logs/links/recorded-link.js';
@@ -93,11 +94,11 @@ function picture(record: FailureRecord, summary: LinkSummary, columns: number): 
     .sort((a, b) => b.counts.cutSeconds - a.counts.cutSeconds || periodsOf(b.pair) - periodsOf(a.pair));
   const shown = links.slice(0, ROWS_MAX).map(({ pair, counts }) => rowOf(pair, counts, outages));
   const rows = [...shown, ...hosts.slice(0, ROWS_MAX)].map((row) => ({ ...row, label: onOneLine(row.label) }));
-  const width = Math.min(LABEL_CHARS_MAX, Math.max(0, ...rows.map(({ label }) => label.length)));
+  const width = Math.min(LABEL_CHARS_MAX, Math.max(0, ...rows.map(({ label }) => columnsOf(label))));
   const afterWidth = Math.max(0, ...rows.map(({ after }) => after.length));
   const slices = Math.max(20, Math.min(100, columns - width - afterWidth - 8));
   const lines = rows.map(({ label, layers, after }) =>
-    `  ${label.slice(0, width).padEnd(width)}  ${bandOf(layers, record, slices)}  ${after}`.trimEnd(),
+    `  ${paddedEnd(clipped(label, width), width)}  ${bandOf(layers, record, slices)}  ${after}`.trimEnd(),
   );
   const omitted = links.length - shown.length;
   return [

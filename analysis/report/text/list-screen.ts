@@ -1,3 +1,4 @@
+import { columnsOf, paddedEnd } from '../../../base/terminal-width.js';
 import { groupBy } from '../../../base/maps.js';
 import { isBugScenario } from '../planted-bug.js';
 import type { Listing } from '../json/reports.js';
@@ -166,9 +167,9 @@ function headline(protocol: string, { protocols }: Listing, { paint, columns }: 
 
 /** Formats names and their descriptions in two columns. */
 function table(items: Rows, terminal: Terminal): string[] {
-  const width = Math.min(NAME_WIDTH_MAX, Math.max(0, ...items.map(([name]) => name.length)));
+  const width = Math.min(NAME_WIDTH_MAX, Math.max(0, ...items.map(([name]) => columnsOf(name))));
   const room = Math.max(20, widthOf(terminal) - width - 4);
   return items.flatMap(([name, about]) =>
-    linesOf(about, room).map((line, i) => `  ${(i === 0 ? name : '').padEnd(width)}  ${terminal.paint('dim', line)}`),
+    linesOf(about, room).map((line, i) => `  ${paddedEnd(i === 0 ? name : '', width)}  ${terminal.paint('dim', line)}`),
   );
 }

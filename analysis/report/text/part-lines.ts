@@ -1,3 +1,4 @@
+import { columnsOf } from '../../../base/terminal-width.js';
 import type { PartFigures } from '../../../engine/index.js';
 import { formatLongDuration } from '../../../engine/time.js';
 import type { PartReport } from '../json/reports.js';
@@ -25,7 +26,7 @@ function overTime(parts: readonly PartReport[], terminal: Terminal): string[] {
   const called = parts.filter(({ total }) => total.offered > 0);
   if (called.length === 0 || plottedWindows(called[0]!.windows).length < 2) return [];
   const step = (columns: readonly PartFigures[][]): string => `per ${formatLongDuration(columns[0]!.at(-1)!.to)}`;
-  const nameWidth = Math.max('per 500 ms'.length, ...called.map(({ name }) => name.length));
+  const nameWidth = Math.max('per 500 ms'.length, ...called.map(({ name }) => columnsOf(name)));
   const width = Math.floor((proseWidth(terminal) - INDENT.length - nameWidth) / SPARKLINES.length) - GAP.length;
   const columns = called.map(({ windows }) => inColumns(plottedWindows(windows), Math.max(2, width)));
   const rows = called.map(({ name }, i) => [name, ...sparklinesOf(columns[i]!)]);

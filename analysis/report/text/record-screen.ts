@@ -1,3 +1,4 @@
+import { clipped, columnsOf, paddedEnd } from '../../../base/terminal-width.js';
 import { percent } from '../../../harness/experiment/binomial.js';
 import type { Latencies, LatencySummary } from '../../failure-logs/latency/latencies.js';
 import type { FailureRecord, ListedOutages } from '../../failure-logs/record.js';
@@ -100,7 +101,7 @@ function picture(record: FailureRecord, columns: number): string[] {
   for (let place = 0; place < outages.length; place++)
     down[outages.node(place)]! += outages.to(place) - outages.from(place);
   const worst = [...nodes.keys()].sort((a, b) => down[b]! - down[a]!).slice(0, NODES_MAX);
-  const width = Math.min(24, Math.max(...worst.map((node) => nodes[node]!.length)));
+  const width = Math.min(24, Math.max(...worst.map((node) => columnsOf(onOneLine(nodes[node]!)))));
   const rows = pictureOf(record, worst, Math.max(20, Math.min(100, columns - width - 6)));
   return worst.map((node, row) => {
     const gaps = record.unobserved.get(nodes[node]!) ?? [];
@@ -109,7 +110,7 @@ function picture(record: FailureRecord, columns: number): string[] {
       if (share <= 0 && gaps.some(({ from, to }) => from <= middle && middle < to)) return '?';
       return SHADES[Math.min(SHADES.length - 1, Math.ceil(share * (SHADES.length - 1)))];
     });
-    return `  ${onOneLine(nodes[node]!).slice(0, width).padEnd(width)}  ${shades.join('')}`;
+    return `  ${paddedEnd(clipped(onOneLine(nodes[node]!), width), width)}  ${shades.join('')}`;
   });
 }
 

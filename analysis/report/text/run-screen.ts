@@ -1,3 +1,4 @@
+import { columnsOf } from '../../../base/terminal-width.js';
 import { formatSeconds } from '../../../base/format-time.js';
 import { formatFrame } from '../../../base/stack-frames.js';
 import { formatDuration, formatLongDuration } from '../../../engine/time.js';
@@ -154,7 +155,7 @@ export function violationLines(report: RunReport, terminal: Terminal): string[] 
       violation.part !== undefined || (report.parts !== undefined && violation === report.violations[0]);
     if (violation.property !== 'linearizable' || report.drawing === null || namesBoundary) {
       const described = paragraph(violation.message, 4, terminal);
-      const hasRoom = described.at(-1)!.length + at.length <= proseWidth(terminal);
+      const hasRoom = columnsOf(described.at(-1)! + at) <= proseWidth(terminal);
       lines.push(...described.slice(0, -1), described.at(-1)! + (hasRoom && at !== '' ? paint('dim', at) : ''));
     }
     lines.push(...(violation.stack ?? []).map((frame) => `      ${formatFrame(frame)}`));
@@ -359,7 +360,7 @@ function phaseLines(phase: Phase, terminal: Terminal): string[] {
   const row = label('', `${time.padEnd(19)}  ${asked}  ${share.padEnd(6)}  ${painted}`, terminal);
   const faults = phase.faults.join('; ');
   if (faults === '') return [row];
-  if (PHASE_COLUMNS + faults.length <= terminal.columns) return [`${row}${gap}  ${faults}`];
+  if (PHASE_COLUMNS + columnsOf(faults) <= terminal.columns) return [`${row}${gap}  ${faults}`];
   return [row, ...paragraph(faults, PHASE_FAULTS_INDENT, terminal)];
 }
 

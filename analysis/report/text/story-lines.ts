@@ -1,3 +1,4 @@
+import { columnsOf, paddedEnd } from '../../../base/terminal-width.js';
 import { formatSeconds } from '../../../base/format-time.js';
 import { shorten } from '../../../engine/content/format-plain.js';
 import { formatLongDuration, US_PER_HOUR } from '../../../engine/time.js';
@@ -47,10 +48,10 @@ function runEntries(story: readonly StoryLine[], { paint }: Terminal, isComplete
   // Marks are not coloured, because none of the remaining colours is readable on both light and dark backgrounds.
   const styles = { fault: 'magenta', healed: 'dim', violation: 'red', node: 'red' } as const;
   const { omitted, notes } = omissions(isComplete ? [] : story);
-  const nodeWidth = story.reduce((most, { node = '' }) => Math.max(most, node.length), 0);
+  const nodeWidth = story.reduce((most, { node = '' }) => Math.max(most, columnsOf(node)), 0);
   const textOf = ({ kind, node = '', text }: StoryLine): string => {
     if (kind !== 'output') return kind === 'mark' ? text : paint(styles[kind], text);
-    return `${paint('dim', `${node.padEnd(nodeWidth)} │`)} ${isComplete ? text : shorten(text, OUTPUT_CHARACTERS_MAX)}`;
+    return `${paint('dim', `${paddedEnd(node, nodeWidth)} │`)} ${isComplete ? text : shorten(text, OUTPUT_CHARACTERS_MAX)}`;
   };
   return story.flatMap((line) => {
     const { timeUs } = line;

@@ -1,3 +1,4 @@
+import { columnsOf } from '../../../base/terminal-width.js';
 import { aligned, linesOf, roundText, widthOf } from './layout.js';
 import type { Terminal } from './terminal.js';
 
@@ -27,7 +28,7 @@ export function table(
  */
 export function fittedTable(rows: Rows, isLeft: readonly boolean[], terminal: Terminal, gap = WIDE_GAP): string[] {
   const room = widthOf(terminal, INDENT.length);
-  const natural = rows[0]!.map((_, i) => Math.max(...rows.map((row) => row[i]?.length ?? 0)));
+  const natural = rows[0]!.map((_, i) => Math.max(...rows.map((row) => columnsOf(row[i] ?? ''))));
   if (totalWidth(natural, gap) <= room) return tableLines(rows, natural, isLeft, gap, terminal);
   const widths = narrowed(natural, narrowestWidths(rows), room);
   // A sign such as ✓ does not identify its row, so the next column belongs to the label too.
@@ -53,8 +54,8 @@ function totalWidth(widths: readonly number[], gap: string): number {
 
 /** A heading may be wrapped at every word, but a cell only down to `WRAPPED_WIDTH_MIN`. */
 function narrowestWidths([headings = [], ...body]: Rows): number[] {
-  const longestWord = (text: string): number => Math.max(...text.split(' ').map(({ length }) => length));
-  const narrowest = (cell = ''): number => Math.max(longestWord(cell), Math.min(cell.length, WRAPPED_WIDTH_MIN));
+  const longestWord = (text: string): number => Math.max(...text.split(' ').map(columnsOf));
+  const narrowest = (cell = ''): number => Math.max(longestWord(cell), Math.min(columnsOf(cell), WRAPPED_WIDTH_MIN));
   return headings.map((heading, i) => Math.max(longestWord(heading), ...body.map((row) => narrowest(row[i]))));
 }
 
@@ -85,7 +86,7 @@ function tableLines(
 
 /** Returns one row for each line that the tallest cell needs. */
 function wrappedRow(row: readonly string[], widths: readonly number[]): string[][] {
-  const cells = row.map((cell, i) => (cell.length <= widths[i]! ? [cell] : linesOf(cell, widths[i]!)));
+  const cells = row.map((cell, i) => (columnsOf(cell) <= widths[i]! ? [cell] : linesOf(cell, widths[i]!)));
   const height = Math.max(...cells.map(({ length }) => length));
   return Array.from({ length: height }, (_, line) => cells.map((lines) => lines[line] ?? ''));
 }

@@ -1,4 +1,5 @@
 import { dirname, join, relative } from 'node:path';
+import { columnsOf } from '../../../base/terminal-width.js';
 import { sumOf } from '../../../harness/statistics.js';
 import type { StudyResult } from '../../tasks/study/run-study.js';
 import { configurationText } from '../../../analysis/report/html/configuration-text.js';
@@ -127,7 +128,7 @@ function experimentsText(experiments: readonly FigureTable[]): string | undefine
 function answerColumns(metrics: readonly StudyMetric[], rows: readonly StudyRow[], terminal: Terminal): StudyMetric[] {
   const { asked, usual } = answerMetrics(metrics, rows);
   const columns = [...asked, ...usual];
-  const width = (): number => TABLE_INDENT + aligned(answerCells(columns, rows))[0]!.length;
+  const width = (): number => TABLE_INDENT + columnsOf(aligned(answerCells(columns, rows))[0]!);
   while (columns.length > Math.max(1, asked.length) && width() > proseWidth(terminal)) columns.pop();
   return columns;
 }
@@ -194,7 +195,7 @@ function tableLines({ title, columns, rows, legend }: StudyTable, terminal: Term
 function fitted(rows: readonly (readonly string[])[], terminal: Terminal): string[] {
   const lines = indented(rows);
   const columns = rows[0]?.length ?? 0;
-  if (columns <= UNSPLIT_COLUMNS_MAX || lines.every(({ length }) => length <= terminal.columns)) return lines;
+  if (columns <= UNSPLIT_COLUMNS_MAX || lines.every((line) => columnsOf(line) <= terminal.columns)) return lines;
   const half = Math.ceil((columns + 1) / 2);
   const halves = [rows.map((row) => row.slice(0, half)), rows.map((row) => row.toSpliced(1, half - 1))];
   return halves.flatMap((part) => indented(part).filter((line) => line !== ''));

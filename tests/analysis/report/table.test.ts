@@ -14,6 +14,20 @@ describe('a table', () => {
     expect(table(['store', 'configuration', 'lost'], rows, silentTerminal(120))).toHaveLength(2);
   });
 
+  it('gives a wide character two columns, and a combining one none', () => {
+    const cities = [
+      ['東京', 1],
+      ['Malmo\u0308', 2],
+      ['🙈', 3],
+    ];
+    expect(table(['site', 'n'], cities, silentTerminal(120))).toEqual([
+      '    site    n',
+      '    東京    1',
+      '    Malmo\u0308   2',
+      '    🙈      3',
+    ]);
+  });
+
   it('that is too wide wraps its prose', () => {
     expect(table(['store', 'configuration', 'lost'], rows, silentTerminal(64))).toEqual([
       '    store  configuration                                    lost',

@@ -1,6 +1,7 @@
 import { isValueRecord } from '../values.js';
 import { FormatError, placeOf } from './format-error.js';
 import type { HistoryFormat } from './history-formats.js';
+import { LOGGED } from './jepsen-log.js';
 import { jsonFault } from './json-fault.js';
 import { jsonRecords } from './json-records.js';
 import { isPorcupineOperation } from './porcupine-operations.js';
@@ -31,7 +32,7 @@ export function detectFormat(text: string): HistoryFormat {
   if (/^(?:\[\s*)?\{\s*"/.test(start)) return jsonFormat(head.slice(at));
   const format = BEGINNINGS.find(([pattern]) => pattern.test(start))?.[1];
   if (format !== undefined) return format;
-  if (/\bjepsen\.util\b/.test(head)) return 'jepsen-log';
+  if (LOGGED.test(head)) return 'jepsen-log';
   throw new FormatError({
     code: 'unknown-format',
     ...placeOf(text, at),

@@ -6,8 +6,8 @@ import { FormatError } from './format-error.js';
 import { linesOf, type Line } from './line-splitter.js';
 import type { Text } from './text-window.js';
 
-/** Matches the logger name, `jepsen.util`, which ends the prefix of a logged operation. */
-const LOGGED = /\bjepsen\.util(?:\s+-|:)?\s+/;
+/** Matches the logger name that ends the prefix of an operation: `jepsen.print`, or `jepsen.util` before Jepsen 0.3.12. */
+export const LOGGED = /\bjepsen\.(?:print|util)(?:\s+-|:)?\s+/;
 /**
  * Matches `<process> :<type> :<operation> <value> <error>`. The separators are tabs, or spaces if the log was copied
  * from a web page.

@@ -19,7 +19,7 @@ import { replayChanges } from './replay-changes.js';
 
 /** Matches the start of a Jepsen history in EDN, JSON or log format. */
 const BEGINNING =
-  /^\s*\[?\s*(\{\s*:|#jepsen|\{.*"(process":|type":\s*":?(invoke|ok|fail|info)".*"(f|value)":|(f|value)":.*"type":\s*":?(invoke|ok|fail|info)"))|\bjepsen\.util|^(\d+|:nemesis)\s+:(invoke|ok|fail|info)\b/;
+  /^\s*\[?\s*(\{\s*:|#jepsen|\{.*"(process":|type":\s*":?(invoke|ok|fail|info)".*"(f|value)":|(f|value)":.*"type":\s*":?(invoke|ok|fail|info)"))|\bjepsen\.(print|util)|^(\d+|:nemesis)\s+:(invoke|ok|fail|info)\b/;
 const OUTAGE_FIELD = /^\s*\[?\s*\{[^{[]*"(start\w*|down\w*|host\w*|state|status)":/;
 const INVOCATION = /"type":\s*":?invoke"/;
 const BEGINNING_CHARS = 2_000;

@@ -181,6 +181,12 @@ describe("Jepsen's logs", () => {
       )}\njava.net.ConnectException: refused\n\tat clojure.core$f.invoke(core.clj:1)`,
     ],
     [
+      'the log of Jepsen 0.3.12, after the output of its launcher',
+      `lein run test\n${lines(
+        (cells, i) => `2026-09-01 10:00:0${i},300{GMT}\tINFO\t[jepsen worker 1] jepsen.print: ${cells.join('\t')}`,
+      )}`,
+    ],
+    [
       'an older jepsen.log',
       lines((cells, i) => `INFO [2017-03-30 22:38:5${i},278] jepsen worker 1 - jepsen.util ${cells.join(' ')}`),
     ],

@@ -100,7 +100,8 @@ class EventMap {
   }
 
   private name(process: HistoryEvent['process'], mayBeNameless: boolean): string {
-    const name = nameOf(this.fields.get('f')?.value);
+    // `writeJepsen` renames the operations of a register for Knossos.
+    const name = nameOf((this.fields.get('original-f') ?? this.fields.get('f'))?.value);
     if (name !== undefined) return name;
     if (process === 'nemesis') return 'nemesis';
     if (!this.has('f') && mayBeNameless) return 'txn';

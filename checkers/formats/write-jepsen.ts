@@ -1,5 +1,6 @@
 import type { History, HistoryEvent, ProcessId, Value } from '../../engine/history.js';
 import { encodePlain } from '../history/plain-values.js';
+import { CAS_SYNONYMS, readNames, writeNames } from '../models/register.js';
 import { isList } from '../values.js';
 import { writeEdn, writeExactEdn } from './edn-value.js';
 import { writesKeysAsPairs } from './independent-keys.js';
@@ -31,13 +32,14 @@ function valueOf({ f, value }: HistoryEvent): string {
 /**
  * Formats one event for Jepsen, with its time in nanoseconds. The result is a plain map, because an EDN reader needs a
  * custom handler for `#jepsen.history.Op{…}`. With `independent`, the value is a `[key value]` pair; otherwise the key
- * goes in a `:key` field.
+ * goes in a `:key` field. If `name` differs from the event's own, that goes in `:original-f`.
  */
-export function jepsenLine(event: HistoryEvent, independent = false): string {
+export function jepsenLine(event: HistoryEvent, independent = false, name = event.f): string {
   const fields = [
     `:index ${event.index}`,
     `:time ${BigInt(event.time) * BigInt(NS_PER_US)}`,
-    ...commonFields(event, independent),
+    ...commonFields(event, independent, name),
+    ...(name === event.f ? [] : [`:original-f ${keyword(event.f)}`]),
     ...(event.error === undefined ? [] : [`:error ${writeEdn(event.error)}`]),
     ...(event.node === undefined ? [] : [`:node ${writeEdn(event.node)}`]),
     ...(event.nodeGroup === undefined ? [] : [`:node-group ${writeEdn(event.nodeGroup)}`]),
@@ -48,13 +50,13 @@ export function jepsenLine(event: HistoryEvent, independent = false): string {
   return `{${fields.join(', ')}}`;
 }
 
-function commonFields(event: HistoryEvent, independent: boolean): string[] {
-  const { type, process, f, key } = event;
+function commonFields(event: HistoryEvent, independent: boolean, name: string): string[] {
+  const { type, process, key } = event;
   const pair = independent && key !== undefined && process !== 'nemesis';
   return [
     `:type :${type}`,
     `:process ${process === 'nemesis' ? ':nemesis' : process}`,
-    `:f ${keyword(f)}`,
+    `:f ${keyword(name)}`,
     ...(key === undefined || pair ? [] : [`:key ${writeEdn(key)}`]),
     `:value ${pair ? `[${writeEdn(key)} ${valueOf(event)}]` : valueOf(event)}`,
   ];
@@ -64,12 +66,19 @@ function commonFields(event: HistoryEvent, independent: boolean): string[] {
  * Operations whose completion carries no result. Knossos reads the written value from the completion, so the
  * invocation's value must be copied to the completion.
  */
-const UPDATES: ReadonlySet<string> = new Set(['write', 'put', 'set', 'w', 'cas', 'append', 'add', 'enqueue']);
+const UPDATES: ReadonlySet<string> = new Set(['write', 'cas', 'append', 'add', 'enqueue']);
+
+/** Returns the name that Knossos's registers have for an operation, if it is one of theirs. */
+function registerName(f: string): string | undefined {
+  if (readNames.has(f)) return 'read';
+  if (writeNames.has(f)) return 'write';
+  return f === 'cas' || CAS_SYNONYMS.includes(f) ? 'cas' : undefined;
+}
 
 /**
  * Adapts a history for `knossos.history/complete`. That function replaces each invocation's value with the value of its
  * completion, and requires a `fail` event to repeat the invocation's value. A rejected compare-and-set is converted to
- * a `fail` event.
+ * a `fail` event. Elle takes the writes of a transaction with an unknown outcome from its `info` event.
  */
 function* asKnossosReads(history: History): Generator<HistoryEvent, void> {
   const open = new Map<ProcessId, HistoryEvent>();
@@ -84,14 +93,20 @@ function* asKnossosReads(history: History): Generator<HistoryEvent, void> {
 
 function answer({ type, f, value, error }: HistoryEvent, asked: Value): Partial<HistoryEvent> {
   if (type === 'fail') return { value: asked };
-  if (type !== 'ok' || !UPDATES.has(f)) return {};
-  if (f === 'cas' && value === false) return { type: 'fail', value: asked, error: error ?? 'mismatch' };
+  if (type === 'info') return f === 'txn' && value === null ? { value: asked } : {};
+  const name = registerName(f) ?? f;
+  if (!UPDATES.has(name)) return {};
+  if (name === 'cas' && value === false) return { type: 'fail', value: asked, error: error ?? 'mismatch' };
   return value === null || value === true ? { value: asked } : {};
 }
 
 /** Yields a history as Jepsen maps, one per line. With `independent`, values are `[key value]` pairs. */
 export function* jepsenLines(history: History, independent = writesKeysAsPairs(history)): Generator<string, void> {
-  for (const event of asKnossosReads(history)) yield `${jepsenLine(event, independent)}\n`;
+  const isRegister = history.every(({ process, f }) => process === 'nemesis' || registerName(f) !== undefined);
+  for (const event of asKnossosReads(history)) {
+    const name = isRegister && event.process !== 'nemesis' ? registerName(event.f) : event.f;
+    yield `${jepsenLine(event, independent, name)}\n`;
+  }
 }
 
 /**

@@ -21,6 +21,7 @@ export const READ_SYNONYMS: readonly string[] = ['get', 'r'];
 export const readNames: ReadonlySet<string> = new Set(['read', ...READ_SYNONYMS]);
 export const WRITE_SYNONYMS: readonly string[] = ['put', 'set', 'w'];
 export const writeNames: ReadonlySet<string> = new Set(['write', ...WRITE_SYNONYMS]);
+export const CAS_SYNONYMS: readonly string[] = ['compare-and-set', 'compare-and-swap'];
 
 /**
  * The rule for a read, which returns the state.
@@ -77,7 +78,7 @@ export function casRule(absent: Value): OperationRule<Value> {
     return absent === null ? given : given.map((value) => value ?? absent);
   };
   return {
-    also: ['compare-and-set', 'compare-and-swap'],
+    also: CAS_SYNONYMS,
     signature: { takes: ['from', 'to'], replies: 'success' },
     step(state, operation) {
       const [from, to] = pair(operation) as readonly [Value, Value];

@@ -330,6 +330,20 @@ describe('a history written as Jepsen EDN gets the same verdict from Knossos', (
     const write = [event(0, 'invoke', 'write', 1), event(1, 'fail', 'write', null)];
     expect(checkLikeKnossos(writeJepsen(write))).toBe(true);
   });
+  test("a register's operations get Knossos's names, and their own again when they are read", () => {
+    const names: Record<string, string> = { read: 'get', write: 'put', cas: 'compare-and-set' };
+    for (const history of histories({ names: ['read', 'write', 'cas'], lost: 0.1 }, 20)) {
+      const renamed = tersely(history).map((one) => ({ ...one, f: names[one.f]! }));
+      const text = writeJepsen(renamed);
+      expect(text.replaceAll(/, :original-f :[\w-]+/g, '')).toBe(writeJepsen(tersely(history)));
+      expect(readHistory(text).history.map(({ f }) => f)).toEqual(renamed.map(({ f }) => f));
+    }
+    expect(writeJepsen([event(0, 'invoke', 'get', null), event(1, 'invoke', 'append', 'a')])).toContain(', :f :get');
+  });
+  test('a transaction with an unknown outcome repeats its steps, from which Elle takes its writes', () => {
+    const text = writeJepsen([event(0, 'invoke', 'txn', [['append', 'x', 1]]), event(1, 'info', 'txn', null)]);
+    expect(text).toContain(':type :info, :process 0, :f :txn, :value [[:append "x" 1]]');
+  });
   test('transaction steps use the short names that Elle expects', () => {
     const steps: Value = [
       ['read', 'x', null],

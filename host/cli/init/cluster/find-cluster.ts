@@ -5,7 +5,8 @@ import { findCompose } from '../compose/find-compose.js';
 import type { Compose } from '../compose/read-compose.js';
 import { splitWords } from '../compose/split-words.js';
 import type { Project } from '../project.js';
-import { findSample, readSample } from '../sample-env.js';
+import { readComposeEnv } from '../compose/env-file.js';
+import { findSample } from '../sample-env.js';
 import { findStart, runScript } from '../start-command.js';
 import { composeMembers, hasPeers } from './compose-members.js';
 import { isGoCommand } from './go-launch.js';
@@ -39,7 +40,7 @@ export function findCluster(root: Project, isApplication: boolean): Cluster | un
   let compose: Compose | undefined;
   try {
     const sample = findSample(root);
-    compose = findCompose(root, sample === undefined ? new Map() : readSample(sample));
+    compose = findCompose(root, sample === undefined ? new Map() : readComposeEnv(sample));
   } catch (error) {
     // The scenario of an application lists an invalid file among its obstacles.
     if (error instanceof UsageError && (isApplication || root.has('package.json') || root.goMod !== ''))

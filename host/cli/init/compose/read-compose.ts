@@ -2,7 +2,8 @@ import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
 import { isRecord } from '../../../../base/objects.js';
 import { getOrInsert } from '../../../../base/maps.js';
-import { isSample, readSample } from '../sample-env.js';
+import { isSample } from '../sample-env.js';
+import { readComposeEnv } from './env-file.js';
 import { definitionSchema, type Definition } from './definition.js';
 import { invalidFile, parseFile, type FieldPath } from './parse-file.js';
 import { servicesOf, type ComposeService } from './service.js';
@@ -80,7 +81,11 @@ class Reader {
     const files = one.path.map((path) => resolve(folder, path));
     const samples = one.env_file.map((path) => resolve(folder, path)).filter(isSample);
     const base = one.project_directory === undefined ? dirname(files[0]!) : resolve(folder, one.project_directory);
-    return this.project(files, base, new Map([...samples.flatMap((file) => [...readSample(file)]), ...variables]));
+    return this.project(
+      files,
+      base,
+      new Map([...samples.flatMap((file) => [...readComposeEnv(file, variables)]), ...variables]),
+    );
   }
 
   private read(path: string, folder: string, variables: Variables): ComposeFile {

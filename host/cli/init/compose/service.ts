@@ -4,8 +4,9 @@ import { getOrInsert } from '../../../../base/maps.js';
 import { interpolate } from '../../../../programs/shell/interpolate.js';
 import { backendNamed, POSTGRES, REDIS, type Backend } from '../backends.js';
 import { madeUpValue } from '../made-up-values.js';
-import { isSample, readSample } from '../sample-env.js';
+import { isSample } from '../sample-env.js';
 import type { Definition, Mount, Port } from './definition.js';
+import { readComposeEnv } from './env-file.js';
 import { splitWords } from './split-words.js';
 
 export const INIT_FOLDER = '/docker-entrypoint-initdb.d';
@@ -130,8 +131,10 @@ function valuesOfEnvFile(
   const sample = SAMPLE_ENDINGS.map((ending) => file + ending).find(isSample);
   const isMain = basename(file) === '.env' && variables.size > 0 && sample !== file;
   if (sample === undefined) return isMain ? variables : undefined;
-  if (!isMain) return readSample(sample);
-  return new Map(Array.from(readSample(sample), ([name, value]) => [name, variables.get(name) ?? value]));
+  if (!isMain) return readComposeEnv(sample, variables);
+  return new Map(
+    Array.from(readComposeEnv(sample, variables), ([name, value]) => [name, variables.get(name) ?? value]),
+  );
 }
 
 function wordsOf({ entrypoint, command }: Definition, env: ReadonlyMap<string, string>): string[] {

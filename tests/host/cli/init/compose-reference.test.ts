@@ -84,6 +84,26 @@ const service = fc.record({
 });
 type Service = typeof service extends fc.Arbitrary<infer T> ? T : never;
 
+/** One line for each rule of "Env_file format" in the Compose Specification. */
+const ENV_FILE = String.raw`# a comment
+Z="b"
+HASH=blue#2
+COMMENT=blue #2
+ONLY_HASH= # no value
+  export SPACED = a b  
+COLON: yaml
+EMPTY=
+N
+UNSET
+A=own
+REFERENCES=$A/$HASH/$$A/$UNSET/${'${UNSET:-d}'}
+SINGLE='$A \n it\'s # kept' # dropped
+DOUBLE="$A \$A \"q\" \\ \t \d # kept" # dropped
+LINES="one
+two"
+JSON={"a": "b"}
+`;
+
 function filesOf(services: readonly Service[]): Record<string, string> {
   const head =
     'x-variables: &variables { X: shared, A: shared }\nvolumes: { data: }\nnetworks: { back: , front: }\nservices:\n';
@@ -104,7 +124,7 @@ function filesOf(services: readonly Service[]): Record<string, string> {
   }
   for (const folder of ['.', 'included', 'bases']) {
     files[`${folder}/a.env.example`] = `X=a in ${folder}\nU=a\nZ=a`;
-    files[`${folder}/b.env.example`] = 'Z="b"';
+    files[`${folder}/b.env.example`] = ENV_FILE;
   }
   return files;
 }

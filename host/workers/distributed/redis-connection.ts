@@ -23,6 +23,8 @@ export class RedisConnection {
   /** The time at which the connection was last restored, by `performance.now()`. */
   restoredAtMs = -Infinity;
   private isClosed = false;
+  /** True from the message about an outage until the message about its end. */
+  private isReportedLost = false;
   private readonly reportedAtMs = new Map<string, number>();
 
   private constructor(
@@ -53,6 +55,8 @@ export class RedisConnection {
       socketTimeout: SILENCE_MS,
       disconnectTimeout: 100,
       retryStrategy: (attempts) => Math.min(100 * attempts, RETRY_MS_MAX),
+      // After a failover, the address leads to the new primary, but an open connection still leads to the old one.
+      reconnectOnError: isReadOnly,
       maxRetriesPerRequest: null,
       enableOfflineQueue: role === 'worker',
     });
@@ -78,12 +82,12 @@ export class RedisConnection {
       if (isLost || this.isClosed) return;
       isLost = true;
       this.outages++;
-      this.log(`lost the connection to ${this.name}; reconnecting`);
+      if (!this.isReportedLost) this.log(`lost the connection to ${this.name}; reconnecting`);
+      this.isReportedLost = true;
     });
     this.redis.on('ready', () => {
       isLost = false;
       this.restoredAtMs = performance.now();
-      this.log(`reconnected to ${this.name}`);
       void this.checkAgain();
     });
   }
@@ -93,12 +97,14 @@ export class RedisConnection {
    * jobs, and because the configuration can be corrected while the server runs.
    */
   private async checkAgain(): Promise<void> {
-    try {
-      await checkServer(this.redis, this.name);
-    } catch (error) {
-      if (error instanceof UsageError) this.log(`splitbrain: warning: ${error.message}\n  ${error.hint}`);
-      else this.report(error);
+    const error = await checkServer(this.redis, this.name).catch((thrown: unknown) => thrown as Error);
+    // While the address leads to a replica, the connection is replaced again and again.
+    if (this.isReportedLost && this.isReady && !(error !== undefined && isReadOnly(error))) {
+      this.isReportedLost = false;
+      this.log(`reconnected to ${this.name}`);
     }
+    if (error instanceof UsageError) this.log(`splitbrain: warning: ${error.message}\n  ${error.hint}`);
+    else if (error !== undefined) this.report(error);
   }
 
   /** Logs an error, unless it merely follows from an outage, which has its own message. */
@@ -119,6 +125,11 @@ export class RedisConnection {
     await Promise.race([lastCommands, sleep(this.isReady ? CLOSING_MS : 0, undefined, { ref: false })]);
     this.redis.disconnect();
   }
+}
+
+/** True for a replica's refusal of a write. Redis 6 puts other words first if the write is in a script. */
+function isReadOnly({ message }: Error): boolean {
+  return /\bREADONLY\b/.test(message);
 }
 
 /** The errors of secondary connections during an outage, and BullMQ's errors about jobs that were lost in one. */

@@ -1,6 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { connect, createServer, type AddressInfo } from 'node:net';
 import { Queue } from 'bullmq';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { keysOf, OFFERS_KEY, PREFIX } from '../../../../host/workers/distributed/keys.js';
@@ -102,6 +103,41 @@ describe.skipIf(LACKS_REDIS)('a campaign on worker processes', () => {
     const worker = await node.RedisWorker.start(redis.url, { workers: 1 });
     // A worker that is closed just after Redis has been killed waits six seconds for it.
     expect(await result.finally(() => worker.close())).toEqual(await (await sharedPool(() => {})).submit(job));
+  });
+
+  it('follows its address to a new primary, some time after the old one has become a replica', async () => {
+    vi.stubEnv('SPLITBRAIN_LEASE_MS', LEASE.SPLITBRAIN_LEASE_MS);
+    const next = await TestRedis.start();
+    let primary = redis;
+    let connections = 0;
+    const address = createServer((client) => {
+      connections++;
+      const server = connect(primary.port, '127.0.0.1').on('error', () => client.destroy());
+      client.on('error', () => server.destroy());
+      client.pipe(server).pipe(client);
+    });
+    await once(address.listen(0, '127.0.0.1'), 'listening');
+    const url = `redis://127.0.0.1:${(address.address() as AddressInfo).port}`;
+    const log: string[] = [];
+    const pool = await node.RedisPool.connect(url, { onLog: (text) => log.push(text) });
+    const worker = await node.RedisWorker.start(url, { workers: 1 });
+    onTestFinished(async () => {
+      await Promise.all([pool.close(), worker.close()]);
+      address.close();
+      await next.remove();
+      vi.unstubAllEnvs();
+    });
+    const settings = { until: '300ms', 'clients.stop': '200ms' };
+    const job = { kind: 'seeds', target: 'abd/happy-path', settings, seeds: ['1'], swarm: true, limitMs: 60_000 };
+    const expected = await pool.submit(job);
+
+    await redis.client.replicaof('127.0.0.1', next.port);
+    const result = pool.submit(job);
+    const severalAttempts = connections + 15;
+    await until(() => connections >= severalAttempts);
+    primary = next;
+    expect(await result).toEqual(expected);
+    expect(log.filter((line) => /^(lost the connection|reconnected)/.test(line))).toHaveLength(2);
   });
 
   it("removes a dead coordinator's queue", async () => {

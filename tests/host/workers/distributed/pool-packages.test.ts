@@ -1,8 +1,8 @@
-import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { loadPoolPackages } from '../../../../host/workers/distributed/pool-packages.js';
+import packageJson from '../../../../package.json' with { type: 'json' };
 import { folderWith } from '../../../programs/programs.js';
 
 /** Loads the pool's packages in a project with these versions. Each package exports its version. */
@@ -28,8 +28,7 @@ it.each(['5.58.0', '6.1.2', '7.0.0'])('says what to install, without replacing b
   );
 });
 
-it('accepts any version of a peer dependency, because npm refuses to install beside one that is out of range', () => {
-  const text = readFileSync(new URL('../../../../package.json', import.meta.url), 'utf8');
-  const { peerDependencies } = JSON.parse(text) as { peerDependencies: Record<string, string> };
-  expect(new Set(Object.values(peerDependencies))).toEqual(new Set(['*']));
+it('has no peer dependency on them, because npm would refuse to install beside an application with other versions', () => {
+  expect(Object.keys(packageJson.peerDependencies)).not.toContain('bullmq');
+  expect(Object.keys(packageJson.peerDependencies)).not.toContain('ioredis');
 });

@@ -178,14 +178,14 @@ function callTypes({ clients }: Scenario): string[] {
  *
  * @example
  * ```ts
- * import fc from 'fast-check';
+ * import * as fc from 'fast-check';
  * import { runs } from 'splitbrain/fast-check';
  * import { scenarioNamed, type Scenario } from 'splitbrain/scenarios';
  * import { expectHolds } from 'splitbrain/testing';
  *
  * const scenario = scenarioNamed('abd/happy-path') as Scenario;
  * const property = fc.property(runs(scenario), (run) => expectHolds(scenario, run));
- * fc.assert(property, { numRuns: 5, seed: 1 });
+ * await fc.assert(property, { numRuns: 5, seed: 1 });
  * ```
  */
 export function runs(scenario: Scenario, parts: RunParts = {}): fc.Arbitrary<OneRun> {

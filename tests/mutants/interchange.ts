@@ -169,7 +169,7 @@ export const mutants: readonly Mutant[] = [
     'isValueRecord(first) && isPorcupineOperation(first)',
     'false',
   ),
-  mutant('detects-a-log-behind-other-lines', 'detect-format', '/\\bjepsen\\.util\\b/.test(head)', 'false'),
+  mutant('detects-a-log-behind-other-lines', 'detect-format', 'LOGGED.test(head)', 'false'),
   foreign('json-in-an-array', 'json-records', 'if (--depth === 0) break;', 'depth--;'),
   foreign('json-texts-are-passed-by', 'json-records', 'if (code === BACKSLASH) at++;', 'if (false) at++;'),
   foreign('json-comments', 'json-records', 'code === HASH ||', 'false ||'),

@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../../base/maps.js';
 import type { Cells } from '../table/cells.js';
 import { headingOf } from '../table/table.js';
 import { unitOfWord } from '../time/units.js';
@@ -103,16 +104,25 @@ function withoutUnitLinks(heading: string): string {
   );
 }
 
+/** Each format looks for each of its roles in each possible header, so the words of a heading are cached. */
+const knownWords = new Map<string, readonly string[]>();
+const KNOWN_HEADINGS_MAX = 10_000;
+
 /** Removes the filler words from a heading. Returns null for a heading that has no words. */
 export function stemOf(heading: string, { isFiller }: Vocabulary): string | null {
   if (heading.length > HEADING_CHARS_MAX) return null;
-  const words = headingOf(withoutUnitLinks(heading))
+  if (knownWords.size >= KNOWN_HEADINGS_MAX) knownWords.clear();
+  const words = getOrInsert(knownWords, heading, () => wordsOf(heading));
+  return words[0] === '' ? null : words.filter((word) => !isFiller(word)).join(' ');
+}
+
+function wordsOf(heading: string): string[] {
+  return headingOf(withoutUnitLinks(heading))
     .replace(/^(start|end|stop|begin|recovery|repair|host|node|server|machine)(time|date|name|id)\b/, '$1 $2')
     .replace(/\b(?:ip(?: ?v[46])?|mac|network)(?: ?addr(?:ess)?)\b/, 'ip')
     .replace(/^(node|host|machine|server|device|instance|target) (?:ip|address|addr|url)$/, 'ip')
     .replace(/^(node|host|component|service|machine|server|system)s\b/, '$1')
     .split(' ');
-  return words[0] === '' ? null : words.filter((word) => !isFiller(word)).join(' ');
 }
 
 /** Returns the columns whose headings suggest that they name nodes, most specific first. */

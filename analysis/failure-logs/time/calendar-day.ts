@@ -1,4 +1,4 @@
-import { DateTime, type TokenParser } from 'luxon';
+import { DateTime, Settings, type TokenParser } from 'luxon';
 import { getOrInsert } from '../../../base/maps.js';
 import { copyOf } from '../table/cells.js';
 
@@ -10,21 +10,16 @@ export interface CalendarDay {
   readonly hasOrder: boolean;
 }
 
-/** An explicit locale keeps results independent of the machine, and saves the 20 ms that loading `Intl` takes. */
-const OPTIONS = { zone: 'utc', locale: 'en-US' };
+// The package has its own copy of Luxon. Otherwise it would load `Intl` to find the machine's locale, which is slow.
+Settings.defaultLocale = 'en-US';
 
-/** Luxon's formats for each spelling, in which a space stands for any punctuation. The token `yy` also takes 2024. */
-const FORMATS = {
-  yearFirst: ['yyyy M d', 'yyyyMMdd'],
-  dayFirst: ['d M yy'],
-  monthFirst: ['M d yy'],
-  named: ['MMM', 'MMMM'].flatMap((month) => [`d ${month} yy`, `${month} d yy`, `yyyy ${month} d`]),
-};
+/** Luxon's formats with a month's name, in which a space stands for any punctuation. The token `yy` also takes 2024. */
+const NAMED_FORMATS = ['MMM', 'MMMM'].flatMap((month) => [`d ${month} yy`, `${month} d yy`, `yyyy ${month} d`]);
 const parsers = new Map<string, TokenParser>();
 
-const YEAR_FIRST = /^\d{4}(?:\s?[-/.年]\s?\d\d?\s?[-/.月]\s?\d\d?[.日]?)$|^(?:19|20)\d{6}$/;
-/** With dashes, the year needs four digits: in 24-03-01, either end could be the year. */
-const YEAR_LAST = /^\d\d?(?:([/.]) ?\d\d?\1 ?(?:\d\d){1,2}|- ?\d\d?- ?\d{4})$/;
+const YEAR_FIRST = /^(\d{4})\s?[-/.年]\s?(\d\d?)\s?[-/.月]\s?(\d\d?)[.日]?$/;
+const COMPACT = /^((?:19|20)\d\d)(\d\d)(\d\d)$/;
+const YEAR_LAST = /^(\d\d?)([-/.]) ?(\d\d?)\2 ?(\d{4}|\d\d)$/;
 const NAMED = /^(?=.*[a-z]{3})\D*(?:\d\d?|\d{4})\D+(?:\d\d?|\d{4})\D*$/i;
 /** The words around a date that say nothing more: a weekday, the suffix of `26th`, and the `at` before a time. */
 const DECORATION = /^\s*(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\b[.,]*|(?<=\d)(?:st|nd|rd|th)\b|(?:\bat|[\s,@–-])+$/gi;
@@ -54,18 +49,32 @@ export function calendarDayIn(text: string, dayFirst: boolean): CalendarDay | nu
 }
 
 function parse(date: string, dayFirst: boolean): CalendarDay | null {
-  const hasOrder = YEAR_LAST.test(date) && !date.includes('.');
-  const words = (date.replace(/\bsept\b/i, 'Sep').match(/\d+|[^\d\s,./年月日-]+/g) ?? []).join(' ');
-  for (const format of formatsOf(date, dayFirst || !hasOrder)) {
-    const parser = getOrInsert(parsers, format, () => DateTime.buildFormatParser(format, OPTIONS));
-    const day = DateTime.fromFormatParser(words, parser, OPTIONS);
-    if (day.isValid) return { seconds: day.toSeconds(), hasOrder };
+  const yearFirst = YEAR_FIRST.exec(date) ?? COMPACT.exec(date);
+  if (yearFirst !== null) return dayOf(numeric(yearFirst[1]!, yearFirst[2]!, yearFirst[3]!), false);
+  const [, first = '', separator, second = '', year] = YEAR_LAST.exec(date) ?? [];
+  if (year === undefined) return NAMED.test(date) ? withMonthName(date) : null;
+  // In 24-03-01, either end could be the year.
+  if (separator === '-' && year.length === 2) return null;
+  const hasOrder = separator !== '.';
+  return dayOf(dayFirst || !hasOrder ? numeric(year, second, first) : numeric(year, first, second), hasOrder);
+}
+
+/** This is faster than a format. A year with two digits follows the rule of Luxon's formats. */
+function numeric(year: string, month: string, day: string): DateTime {
+  const century = Number(year) > Settings.twoDigitCutoffYear ? 1_900 : 2_000;
+  return DateTime.utc(Number(year) + (year.length === 2 ? century : 0), Number(month), Number(day));
+}
+
+function withMonthName(date: string): CalendarDay | null {
+  const words = (date.replace(/\bsept\b/i, 'Sep').match(/\d+|[^\d\s,./-]+/g) ?? []).join(' ');
+  for (const format of NAMED_FORMATS) {
+    const parser = getOrInsert(parsers, format, () => DateTime.buildFormatParser(format));
+    const day = dayOf(DateTime.fromFormatParser(words, parser, { zone: 'utc' }), false);
+    if (day !== null) return day;
   }
   return null;
 }
 
-function formatsOf(date: string, dayFirst: boolean): readonly string[] {
-  if (YEAR_FIRST.test(date)) return FORMATS.yearFirst;
-  if (YEAR_LAST.test(date)) return dayFirst ? FORMATS.dayFirst : FORMATS.monthFirst;
-  return NAMED.test(date) ? FORMATS.named : [];
+function dayOf(day: DateTime, hasOrder: boolean): CalendarDay | null {
+  return day.isValid ? { seconds: day.toSeconds(), hasOrder } : null;
 }

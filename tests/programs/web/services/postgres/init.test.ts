@@ -151,7 +151,9 @@ describe.skipIf(lacksPostgres)('scripts', () => {
   test('a file in an encoding that it does not name is refused', async () => {
     const file = join(folderWith({}), 'a.sql');
     writeFileSync(file, Buffer.from("select 1;\nselect '\xe9'", 'latin1'));
-    await expect(runScript('', { db: { init: file } })).rejects.toThrow('a.sql:2:9: the byte 0xe9 is not valid UTF-8');
+    await expect(async () => runScript('', { db: { init: file } })).rejects.toThrow(
+      'a.sql:2:9: the byte 0xe9 is not valid UTF-8',
+    );
   });
 
   test.each([

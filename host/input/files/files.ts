@@ -2,8 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { extname, isAbsolute, relative, resolve } from 'node:path';
 import { UsageError } from '../../../base/errors.js';
 import { inheritPrivacy } from '../../../base/node/private-output.js';
-import { gunzip, isGzip } from './compression.js';
-import { TextDecoding } from './text-decoding.js';
+import { TextReader } from './text-reader.js';
 import { withSlashes } from '../../../base/node/native-paths.js';
 
 /** The size limit for input files. */
@@ -11,7 +10,7 @@ export const READ_MAX_BYTES = 1_000_000_000;
 export const GZIP_NAME = /\.gz$/i;
 
 /**
- * Reads a whole text file. One whose name ends in `.gz` may be compressed.
+ * Reads a whole text file, decompressing gzip if necessary.
  *
  * @throws UsageError if the file is missing, unreadable, too large or not valid text
  */
@@ -20,12 +19,7 @@ export function readText(file: string): string {
     const stats = statSync(file);
     checkSize(file, stats.size);
     inheritPrivacy(stats);
-    const decoding = new TextDecoding(file);
-    const bytes = readFileSync(file);
-    return (
-      decoding.next(GZIP_NAME.test(file) && isGzip(file, bytes) ? gunzip(file, bytes, READ_MAX_BYTES) : bytes) +
-      decoding.end()
-    );
+    return [...new TextReader(file, READ_MAX_BYTES).read(readFileSync(file), true)].join('');
   } catch (error) {
     if (error instanceof UsageError) throw error;
     throw fileProblem('cannot read', file, error);

@@ -35,12 +35,16 @@ export function ignoredFields(
 }
 
 /** Reads the scenario's input, because the environment of a run may also have settings that were drawn. */
-function ignoredSettings({ input: { network = {}, clients } }: Scenario, context: FieldContext): NotChecked[] {
+function ignoredSettings({ input: { network = {}, clients, swarm } }: Scenario, context: FieldContext): NotChecked[] {
   const needsConnections = !context.hasConnections && 'it needs transport: connection';
   const reasons = {
     'network.retransmit': network.retransmit !== undefined && needsConnections,
     'network.notice': network.notice !== undefined && needsConnections,
     'network.duplicate': (network.duplicate ?? 0) > 0 && !context.hasDatagrams && 'a connection never duplicates',
+    'swarm.strategies':
+      [swarm?.strategies].flat().includes('interrupt') &&
+      !context.hasPrograms &&
+      'interrupt needs the disk calls of programs',
     'clients.think': clients?.think !== undefined && clients.rate !== undefined && 'clients.rate decides the times',
   };
   return Object.entries(reasons).flatMap(([field, reason]) => (reason === false ? [] : entry(`"${field}"`, reason)));

@@ -19,13 +19,21 @@ interface WrittenCoverage {
  * Says for each of a scenario's own faults whether a run has injected it. An explicit plan has no entries, because its
  * faults were drawn.
  */
-export function writtenFaultCoverage({ faults = [], plan }: Scenario, result: RunResult): WrittenCoverage[] {
+export function writtenFaultCoverage(
+  { faults = [], plan, notChecked = {} }: Scenario,
+  result: RunResult,
+): WrittenCoverage[] {
   if (faults.length === 0 || plan !== undefined || result.ending === 'violation') return [];
   const idle = neverInjected(result);
-  return faults.map((fault, i) => {
+  return faults.flatMap((fault, i) => {
+    const name = `fault ${i + 1}`;
+    if (name in notChecked) return [];
     const skipped = idle.find(({ number }) => number === i);
-    const reason = skipped === undefined ? null : `it was never injected: ${whyIdle(skipped, result)}`;
-    return { check: `${WRITTEN}fault ${i + 1} (${fault.do})`, reason, isRequired: false };
+    const reason =
+      skipped === undefined
+        ? null
+        : `it was never injected: ${whyIdle(skipped, result)}; if it need not be, list "${name}" in notChecked`;
+    return { check: `${WRITTEN}${name} (${fault.do})`, reason, isRequired: false };
   });
 }
 

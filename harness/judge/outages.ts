@@ -6,13 +6,15 @@ import { hasUnrepairedFault, permanentCrashesIn } from '../faults/unrepaired-fau
 import { mayChangeMembers } from '../liveness/membership-requests.js';
 import { editAdvice } from '../wording/edit-advice.js';
 import { nameList } from '../wording/name-list.js';
-import type { Scenario } from '../schema/scenario.js';
+import { nodesOf, type Scenario } from '../schema/scenario.js';
 import type { SwarmPlan } from '../swarm/swarm-plan.js';
 import { findDuties, minoritiesOf } from './duties.js';
 import { findSoleServer } from './sole-server.js';
 import { lostNodesOf } from './trial-warnings.js';
 import { declaresLeader } from '../description/leader.js';
 import { isConfirmed, withClients, type ExcuseFacts } from './excuse-facts.js';
+import { namedBy } from '../faults/named-by.js';
+import type { ScenarioRun } from '../check/scenario-run.js';
 
 /** An explicit plan also has the scenario's own crashes, but those have their restarts. */
 function outageOf({ scenario, plan }: ExcuseFacts): Fault[] {
@@ -35,13 +37,20 @@ export function hasFailedTrial(facts: ExcuseFacts): boolean {
 /** Nodes that are alike must survive the loss of a minority. In other systems, only the author knows. */
 function isLossUnclear({ scenario, run, profile }: ExcuseFacts): boolean {
   const { showsDuties, timeline, outages } = descriptionOf(scenario);
-  const { script = [], clients } = scenario;
-  // Such a scenario may need a particular node for its own requests or faults.
-  if (script.length > 0 || timeline.hasLastingFault || typeof clients?.target === 'object') return true;
+  if (timeline.hasLastingFault || mayNeedParticularNode(scenario, run)) return true;
   if (!showsDuties) return outages.mode === 'trial' && !declaresLeader(scenario);
   const { groups, unclear } = profile(findDuties);
   const hasSeveralDuties = groups.filter(({ length }) => length > 1).length > 1;
   return hasSeveralDuties || lostNodesOf(run).some((node) => unclear.includes(node));
+}
+
+/** Clients may be tied to some of the nodes, and a final check may need a scripted request that went to a lost one. */
+function mayNeedParticularNode(scenario: Scenario, { violations }: ScenarioRun): boolean {
+  const { script = [], clients } = scenario;
+  if (script.length > 0 && violations.some(({ kind }) => kind !== 'service')) return true;
+  if (typeof clients?.target !== 'object') return false;
+  const targets = namedBy(scenario, clients.target.nodes);
+  return nodesOf(scenario).some((node) => targets?.has(node) !== true);
 }
 
 /** With spares or after a change of membership, a minority of the nodes can be most of the voters. */

@@ -148,7 +148,8 @@ function resultOf(trace: ModelTrace, replay: Replay, steps: number, end: Stop | 
     return { answer, steps, departure: end.departure, undecided: null, ...common };
   }
   const ofFailure = trace.failure && 'the protocol conforms to a counterexample, but its failure is not reproduced';
-  const undecided = end ?? account.undecided ?? ofFailure ?? openPoint({ notChecked }, 'run') ?? null;
+  const unfinished = end ?? account.undecided;
+  const undecided = unfinished ?? ofFailure ?? openPoint({ notChecked }, 'run') ?? null;
   if (trace.failure !== undefined) notChecked.unshift(unreproduced(trace.failure));
-  return { answer: undecided === null ? 'conforms' : 'undecided', steps, departure: null, undecided, ...common };
+  return { answer: unfinished === null ? 'conforms' : 'undecided', steps, departure: null, undecided, ...common };
 }

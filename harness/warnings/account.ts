@@ -80,9 +80,7 @@ function accountForWork(ended: EndedRun): RunEvidence {
     return withStallWarnings(withExhaustingLoop(ended), lost);
   }
   const isTalking = mayChatter(ended);
-  const { liveness, findings, ...accounts } = wantsWarnings
-    ? allAccounts(ended, failsIfStuck)
-    : livenessAccounts(ended);
+  const { liveness, findings, ...accounts } = wantsWarnings ? allAccounts(ended) : livenessAccounts(ended);
   const diagnosis = first && diagnosisOf(run, accounts.warnings, liveness, findings);
   const warnings = isTalking ? merged(accounts.warnings, findChatter(ended)) : accounts.warnings;
   const judged = excuseBlockedClients(ended, liveness);
@@ -105,12 +103,12 @@ function isWorthFollowing({ run, options }: EndedRun): boolean {
   return first === undefined ? shortcutsFor(run, options)?.isSuperseded(run) !== true : isLiveness(first);
 }
 
-function allAccounts(ended: EndedRun, failsIfStuck: boolean): Accounts {
+function allAccounts(ended: EndedRun): Accounts {
   const { run, options, repetitions } = ended;
   const unserved = findUnserved(run);
   const isSeparate = needsUndisturbedEnd(run, unserved);
   const isJoint = !isSeparate && unserved.length > 0;
-  const shortcuts = isJoint && failsIfStuck ? undefined : shortcutsFor(run, options);
+  const shortcuts = isJoint ? undefined : shortcutsFor(run, options);
   const { symptoms, ...findings } = followUp(ended, shortcuts, () => (isJoint ? findUnserved(run) : []));
   const followed: FollowedSubjects = isSeparate
     ? followUnserved(run, unserved, { unused: undefined, repetitions, isBrief: options.continuesBriefly === true })

@@ -49,7 +49,7 @@ export function findDefects(
 function isNeverServed({ answer, stall }: SubjectResult, run: JudgedRun): boolean {
   if (answer !== 'stuck' && answer !== 'blocking') return false;
   if (answer === 'stuck' && run.scenario.progress !== undefined) return true;
-  return !(stall.request !== undefined && answersTooLate(run)) && !isExplainedByOwnFault(run);
+  return !(stall.request !== undefined && answersTooLate(run)) && !isExplainedByFault(run);
 }
 
 /** True if the nodes still reply, but only after the clients have given up. */
@@ -58,9 +58,12 @@ function answersTooLate({ result }: JudgedRun): boolean {
   return recovery?.lateReplies?.some((time) => time > (quietSince + virtualTime) / 2) === true;
 }
 
-function isExplainedByOwnFault({ scenario, result }: JudgedRun): boolean {
-  if (scenario.progress !== undefined || scenario.plan !== undefined) return false;
-  return descriptionOf(scenario).timeline.hasLastingFault && lastingFaultsOf(result).length > 0;
+/** The fuzzer's permanent outages are left to its judge, which knows whether the scenario claims them. */
+function isExplainedByFault({ scenario, result }: JudgedRun): boolean {
+  const lasting = lastingFaultsOf(result);
+  if (scenario.progress !== undefined || lasting.length === 0) return false;
+  if (lasting.some(({ fault }) => fault.do !== 'crash')) return true;
+  return scenario.plan === undefined && descriptionOf(scenario).timeline.hasLastingFault;
 }
 
 function stuckViolation(result: SubjectResult): Violation {

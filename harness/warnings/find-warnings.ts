@@ -115,11 +115,10 @@ function shortcutNote(steady: SteadyContinuation | undefined): string {
   return steady?.isReached === true ? ' (not followed further, because it never ended in sample runs)' : '';
 }
 
-function stalls({ run, trouble, outstanding, steady }: Findings, reported: readonly SubjectResult[]): Warning[] {
+function stalls({ run, trouble, outstanding }: Findings, reported: readonly SubjectResult[]): Warning[] {
   return reported.map((result): Warning => {
-    const { answer, sequel } = result;
     if (isOpenQuestion(result, run)) return { ...asQuestion(result, run), isQuestion: true };
-    if (answer !== 'late') return advisingWarningOf({ ...result, sequel: sequel && sequel + shortcutNote(steady) });
+    if (result.answer !== 'late') return advisingWarningOf(result);
     // Probes are a light load, and one of them may succeed although most requests fail.
     const isDoubtful = run.scenario.clients?.rate !== undefined || outstanding.silences(trouble).length > 0;
     return isDoubtful ? warningOf({ ...result, sequel: null }) : { ...warningOf(result), kind: 'late' };

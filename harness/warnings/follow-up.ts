@@ -108,7 +108,7 @@ function continueOnce(
   const isSettled = ({ trouble, probes }: Continuation): boolean => outstanding.steer(trouble, probes) === 'end';
   const hasWorkload = (run.scenario.clients?.operations.length ?? 0) > 0;
   const { isRealTime } = nodeKindOf(run.scenario.protocol);
-  const steady = shortcuts && new SteadyContinuation(aftermath, outstanding, judge, shortcuts);
+  const steady = shortcuts && new SteadyContinuation(aftermath, outstanding, shortcuts);
   const steer: Steering = (trouble, probes) => {
     if (trouble.now - outstanding.end >= needed) return 'end';
     const ofJudge = judge.poll(trouble.now);

@@ -119,10 +119,10 @@ export class Outstanding {
   }
 
   /**
-   * True if going on could change no warning, unless a stalled request resumes or a hang ends. The extra clients of an
+   * True if going on could change no warning, unless a hang ends. The extra clients of an
    * opening phase send no probes, so their silences can neither end nor become warnings.
    */
-  awaitsOnlyStallsAndHangs(trouble: Trouble, unserved: readonly string[]): boolean {
+  awaitsOnlyHangs(trouble: Trouble): boolean {
     const { count = 0 } = this.run.scenario.clients ?? {};
     const hasLeft = ({ isClient, party }: PartySilence): boolean => isClient && Number(party.slice(1)) > count;
     const isPlainHang = ({ kind, isDormant, isTentative }: Wait): boolean =>
@@ -130,7 +130,7 @@ export class Outstanding {
     return (
       trouble.waits.every((wait) => !this.waitIds.has(wait.id) || isPlainHang(wait)) &&
       trouble.open.every(({ startedAt }) => startedAt > this.end) &&
-      this.silences(trouble).every((silence) => unserved.includes(silence.request) || hasLeft(silence))
+      this.silences(trouble).every(hasLeft)
     );
   }
 

@@ -60,8 +60,9 @@ export const bugLateAppend: ScenarioInput = {
   faults: [
     { do: 'partition', shape: { isolate: 'n3' }, at: '200ms', for: '300ms' },
     { do: 'link', from: 'n1', to: 'n2', rule: { latency: '60ms' }, at: '290ms', for: '25ms' },
-    { do: 'partition', name: 'gone', shape: { isolate: 'n1' }, at: '370ms' },
+    { do: 'partition', name: 'gone', shape: { isolate: 'n1' }, when: { mark: 'truncated-log', node: 'n2' } },
   ],
+  notChecked: { 'fault 3': 'only the planted bug truncates the log, and so triggers it' },
 };
 
 /**

@@ -170,7 +170,7 @@ describe('final reads of programs', () => {
     expect((await run({ workload: 'set-full', settle: '4s' })).violations[0]?.property).toBe('lost');
   });
 
-  it('report a stall if they get no answer, and are undecided if the scenario asks for them', async () => {
+  it('report a stall if they get no answer, and fail if the read never settles', async () => {
     const hanging = `${REGISTER}, read: () => new Promise(() => {})`;
     const run = await runStore(hanging, [WRITE], { check: KV }, false);
     expect(run.stalls).toEqual([
@@ -178,7 +178,7 @@ describe('final reads of programs', () => {
     ]);
     expect(whyNotRead(run)).toBe('3 of 3 reads got no answer');
     const asked = await runStore(hanging, [WRITE, { request: 'read' }], { check: KV, finalReads: true }, false);
-    expect(asked.verdict).toBe('undecided');
+    expect(asked.violations).toMatchObject([{ property: 'strict/hang' }]);
   });
 
   it('say so if the client has no read, and accept an error for a key whose write was not acknowledged', async () => {
@@ -216,7 +216,8 @@ describe('final reads of programs', () => {
 
   it('do not count towards availability', async () => {
     const hanging = `${REGISTER}, read: () => new Promise(() => {})`;
-    expect((await runStore(hanging, [WRITE], { check: KV, availability: 1 }, false)).violations).toEqual([]);
+    const { violations } = await runStore(hanging, [WRITE], { check: KV, availability: 1 }, false);
+    expect(violations.map(({ property }) => property)).toEqual(['strict/hang']);
   });
 });
 
@@ -275,7 +276,13 @@ describe('final reads in repros', () => {
     const outcomes = (LOSE: boolean) => {
       const define = { env: { LOSE }, requests: ['read', 'write'], crashScope: 'process' as const };
       const clients = { count: 2, keys: 1, think: '20ms', operations: [WRITE] };
-      const scenario = registerScenario({ define, clients, faults: [], until: '2s', swarm: { families: ['crash'] } });
+      const scenario = registerScenario({
+        define,
+        clients,
+        faults: [],
+        until: '2s',
+        swarm: { families: ['crash'], disk: false },
+      });
       return inMacrotask(() => ['1', '2', '3'].map((seed) => fuzzSeed(scenario, seed, { settings: {} }).property));
     };
     expect(await outcomes(true)).toEqual(['linearizable', 'linearizable', 'linearizable']);

@@ -25,7 +25,12 @@ const setup = (more) => ({
 });
 const run = (handler, client = CLIENT, more = {}) =>
   runPrograms({ 'server.js': server(handler), 'client.js': client }, setup(more));
-const warnings = async (running) => (await running).warnings.map(({ kind, message }) => `${kind}: ${message}`);
+/** Returns each finding with its kind. A defect has the name of its property, such as `strict/hang`. */
+async function warnings(running) {
+  const run = await running;
+  const found = [...run.violations.map(({ property: kind, message }) => ({ kind, message })), ...run.warnings];
+  return found.map(({ kind, message }) => `${kind}: ${message}`);
+}
 const PAUSE = { faults: [{ do: 'pause', target: 'n1', at: '100ms', for: '500ms' }] };
 const LOSS = { faults: [{ do: 'crash', scope: 'machine', target: 'n1', at: '500ms', for: '200ms' }] };
 const HANGS = 'if (n === 3) await new Promise((wake) => waiting.push(wake)); response.end();';
@@ -49,7 +54,10 @@ describe('an error', () => {
   });
 
   it.each([
-    ['violation', [expect.stringMatching(/^error: a child process crashed on n1, at child.js:1: .*Error: oops$/)]],
+    [
+      'violation',
+      [expect.stringMatching(/^strict\/crash: a child process crashed on n1, at child.js:1: .*Error: oops$/)],
+    ],
     ['restart', []],
   ])('in a child process counts with onFailure: %s', async (onFailure, expected) => {
     const files = { 'main.js': 'require("child_process").fork("child.js");', 'child.js': 'throw new Error("oops");' };
@@ -89,7 +97,7 @@ it.each([
 ])('no fault excuses a failed assertion in %s', async (_, check) => {
   const client = `import assert from 'node:assert'; let n = 0; export async function get() { n++;\n${check} }`;
   expect(await warnings(run('', client, PAUSE))).toEqual([
-    expect.stringMatching(/^assertion: .* at client.js:2: negative stock$/),
+    expect.stringMatching(/^strict\/assertion: .* at client.js:2: negative stock$/),
   ]);
 });
 
@@ -99,7 +107,9 @@ describe('a hang', () => {
     ['has given up', IMPATIENT],
   ])('of a request whose client %s is located, despite a fault', async (_, client) => {
     expect(await warnings(run(HANGS, client, PAUSE))).toEqual([
-      expect.stringMatching(/^hang: n1: the request GET \/orders is still waiting after 20 minutes, at server.js:3: /),
+      expect.stringMatching(
+        /^strict\/hang: n1: the request GET \/orders is still waiting after 20 minutes, at server.js:3: /,
+      ),
     ]);
   });
 
@@ -109,7 +119,7 @@ describe('a hang', () => {
         await never; }
       export async function get() { if (++n === 2) await inner(); }`;
     expect(await warnings(run('', client, PAUSE))).toEqual([
-      expect.stringMatching(/^hang: c1: the call of get .* at client.js:3: /),
+      expect.stringMatching(/^strict\/hang: c1: the call of get .* at client.js:3: /),
     ]);
   });
 
@@ -117,7 +127,9 @@ describe('a hang', () => {
     ['a body that never ends', `n === 3 ? response.write('half') : response.end();`, CLIENT],
     ['a handler that returns without a response', 'if (n !== 9) response.end();', IMPATIENT],
   ])('is seen in %s', async (_, handler, client) => {
-    expect(await warnings(run(handler, client, PAUSE))).toEqual([expect.stringMatching(/^hang: n1: the request /)]);
+    expect(await warnings(run(handler, client, PAUSE))).toEqual([
+      expect.stringMatching(/^strict\/hang: n1: the request /),
+    ]);
   });
 
   it('is told from a late reply', async () => {
@@ -139,9 +151,9 @@ describe('a hang', () => {
     expect(await warnings(run(handler, client, more))).toEqual([]);
   });
 
-  it('makes a run that served nothing undecided', async () => {
-    const { verdict, warnings } = await run('');
-    expect([verdict, warnings[0].message]).toEqual(['undecided', expect.stringContaining('at server.js:2')]);
+  it('fails a run that served nothing', async () => {
+    const { violations } = await run('');
+    expect(violations[0].message).toContain('at server.js:2');
   });
 
   it('changes nothing in the result of its run', async () => {

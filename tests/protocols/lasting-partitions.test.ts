@@ -29,7 +29,7 @@ it.each([
   { protocol: 'raft', options: { preVote: true, checkQuorum: true }, seed: '3', deaf: 'served' },
   { protocol: 'multi-paxos', options: {}, seed: '5', deaf: 'served' },
   { protocol: 'multi-paxos', options: {}, seed: '25', deaf: 'late' },
-  { protocol: 'multi-paxos', options: {}, nodes: 5, seed: '11', deaf: 'read stalled' },
+  { protocol: 'multi-paxos', options: {}, nodes: 5, seed: '86', deaf: 'late' },
   { protocol: 'multi-paxos', options: { checkQuorum: false }, seed: '5', deaf: 'stuck' },
   { protocol: 'zab', options: {}, seed: '1', deaf: 'served' },
   { protocol: 'viewstamped-replication', options: {}, survivable: true, seed: '1', deaf: 'stuck' },

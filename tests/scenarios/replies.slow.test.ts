@@ -14,7 +14,7 @@ const CORE_REPLIES: Readonly<Record<string, readonly string[]>> = {
   paxos: ['propose'],
   bully: [],
   zab: ['cas', 'read'],
-  quorum: ['get.context', 'get.values', 'put.context'],
+  quorum: ['get.context', 'get.values', 'put.context', 'read'],
   'two-generals': [],
   'two-phase-commit': ['beginNamed', 'newKey', 'outcome'],
 };

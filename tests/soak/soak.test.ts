@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { catalogue } from '../../scenarios/index.js';
+import { addsFaults } from '../../harness/swarm/adds-faults.js';
 
 const script = fileURLToPath(new URL('soak.js', import.meta.url));
 
@@ -67,7 +68,9 @@ describe('npm run soak', () => {
   });
 
   it('has a storm for every protocol that has a swarm scenario', () => {
-    const swarms = catalogue.filter((entry) => entry.kind === 'scenario' && entry.swarm !== undefined);
+    const swarms = catalogue.filter(
+      (entry) => entry.kind === 'scenario' && entry.input.swarm !== undefined && addsFaults(entry),
+    );
     const stormy = new Set(catalogue.map(({ name }) => name).filter((name) => /\/stormy(-|$)/.test(name)));
     expect(swarms.filter(({ protocol }) => !stormy.has(`${protocol.name}/stormy`))).toEqual([]);
   });

@@ -44,7 +44,7 @@ export function judgeRepro(
 }
 
 /** Returns the parts of a repro that an excuse may change, or undefined if the user has written its plan. */
-function additionsIn(scenario: Scenario, repro: ReproPlan): Added | undefined {
+export function additionsIn(scenario: Scenario, repro: ReproPlan): Added | undefined {
   const { fuzzed, plan } = repro;
   // An explicit plan does not say which of its lasting faults are the scenario's own.
   const mayHaveOwnFaults = plan !== undefined && descriptionOf(scenario).timeline.hasLastingFault;

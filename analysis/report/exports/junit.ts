@@ -58,14 +58,14 @@ function outcomeOf(report: FuzzReport): JunitProblem | null {
     return { element: 'skipped', message: `interrupted after ${counted(report.runs, 'run')}`, lines: [] };
   if (report.verdict === 'ok') return null;
   const lines = [
-    report.whyUndecided!,
+    ...(report.whyUndecided === undefined ? [] : [report.whyUndecided]),
     ...(report.warnings ?? []).flatMap(({ isQuestion, message }) => (isQuestion ? message : [])),
     ...report.undecidedFor.map(
       ({ reason, runs, first: seed }) => `${reason} (${counted(runs, 'run')}, first seed ${seed})`,
     ),
     ...notCheckedLines(report),
   ];
-  return { element: 'error', type: 'undecided', message: lines[0]!, lines };
+  return { element: 'error', type: 'undecided', message: lines[0] ?? 'undecided', lines };
 }
 
 function causeLines({ property, message, runs, repro }: FuzzReport['causes'][number], report: FuzzReport): string[] {

@@ -1,6 +1,5 @@
 import { getOrInsert } from '../../../base/maps.js';
 import type { Scenario, ScenarioRun } from '../../../harness/index.js';
-import { causeOfStall } from '../../../harness/liveness/stalls.js';
 import type { ContinuationShortcuts } from '../../../harness/check/scenario-run.js';
 import { seedIndex } from './seed-index.js';
 
@@ -15,7 +14,7 @@ const CONFIRMATIONS = 5;
 const SAMPLES_PER_FIND = 16;
 const SAMPLES_MAX = 40;
 
-/** For each stalled request or kind of hang, the most cases that one run of a seed has had, or 0 if any has ended. */
+/** For each kind of hang, the most cases that one run of a seed has had, or 0 if any has ended. */
 type Sample = ReadonlyMap<string, number>;
 
 /** The samples of each scenario and bug, by the index of their seed. The array has holes for the seeds of other workers. */
@@ -24,7 +23,7 @@ const samples = new WeakMap<Scenario, Map<string | undefined, Sample[]>>();
 export type LastingSymptoms = Omit<ContinuationShortcuts, 'isSuperseded'>;
 
 /**
- * Tells one seed whether a stall or a hang never ends once it has begun. The samples are the seeds `1`, `2` and so on, as
+ * Tells one seed whether a hang never ends once it has begun. The samples are the seeds `1`, `2` and so on, as
  * far as they precede this one. A worker that has not run them yet does so on demand, so every worker gets the same
  * answer, and a campaign on one worker makes no extra runs.
  */
@@ -55,10 +54,9 @@ export class SymptomSamples {
   }
 
   /** Notes a run of this seed that was examined for warnings. */
-  add({ verdict, symptoms, stalls }: ScenarioRun): void {
+  add({ verdict, symptoms = new Map() }: ScenarioRun): void {
     if (verdict !== 'ok') return;
-    // A run that could not be continued reports no symptoms, and its stalls speak against a shortcut.
-    for (const [symptom, cases] of symptoms ?? stalls.map((stall) => [causeOfStall(stall), 0] as const)) {
+    for (const [symptom, cases] of symptoms) {
       const earlier = this.own.get(symptom) ?? cases;
       this.own.set(symptom, earlier === 0 || cases === 0 ? 0 : Math.max(earlier, cases));
     }

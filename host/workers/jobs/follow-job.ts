@@ -10,8 +10,6 @@ import type { Job } from '../pool/jobs.js';
 import type { LoadScenario } from '../../input/loading/load.js';
 import { protocolsOfSettings } from '../../input/files/script-file.js';
 
-const VERDICTS = { reproduced: 'violation', diverges: 'violation', conforms: 'ok', undecided: 'undecided' } as const;
-
 export async function executeFollow(
   { trace, mapping, bug }: Extract<Job, { kind: 'follow' }>,
   load: LoadScenario,
@@ -25,7 +23,8 @@ export async function executeFollow(
     ...(typeof how === 'string' && { protocolNamed: await handlersOf(how, mapping, load) }),
     ...(bug !== undefined && { bug }),
   });
-  return { trace, verdict: VERDICTS[followed.answer], ...followed };
+  const ofConforming = followed.undecided === null ? 'ok' : 'undecided';
+  return { trace, verdict: followed.departure === null ? ofConforming : 'violation', ...followed };
 }
 
 /**

@@ -212,7 +212,16 @@ it('shows a lost message with its sender and receiver', async () => {
 });
 
 it("shows an operation's result if the history records only its argument", async () => {
-  expect((await explained('paxos-adopts-last-promise')).says).toMatch(/response: propose = \w+, returned \w+/);
+  const name = 'paxos-adopts-last-promise';
+  const { digest: _, ...least } = readRepro(
+    readFileSync(new URL(`minima/${name}.yaml`, import.meta.url), 'utf8'),
+    name,
+  );
+  const paxos = scenarioNamed(least.scenario) as Scenario;
+  // Its invariants would end the run before the clients hear of the two values.
+  const unguarded = { ...paxos, protocol: { ...paxos.protocol, invariants: [] } };
+  const { links } = await chainOf(unguarded, { ...least, property: 'linearizable' });
+  expect(links.map(({ says }) => says).join('\n')).toMatch(/response: propose = \w+, returned \w+/);
 });
 
 it('escapes Mermaid syntax in diagrams', () => {

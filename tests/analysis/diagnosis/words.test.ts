@@ -4,6 +4,7 @@ import { faultEventInWords, groupsInWords } from '../../../analysis/diagnosis/ex
 import { faultInWords } from '../../../analysis/diagnosis/explain/plan-in-words.js';
 import { abridge } from '../../../analysis/diagnosis/explain/story/abridge.js';
 import { exactValue, valueInWords } from '../../../analysis/diagnosis/explain/words.js';
+import { withFaultAction } from '../../../engine/trace/old-fault-sentences.js';
 
 it.each([
   [{ op: 'cas', key: 'x', from: null, to: 1 }, 'cas x: null → 1'],
@@ -44,7 +45,7 @@ it('describes a hub in the same way in a plan and in a trace', () => {
   const text = 'partition {n2} | {n3} | {n4}, bridged by n1';
   expect(faultInWords({ do: 'partition', shape: { groups }, at: 0 })).toBe(`${text}, at 0 s`);
   const event: TraceEvent = { id: 1, time: 0, kind: 'fault', node: null, cause: 0, body: { groups } };
-  expect(faultEventInWords({ ...event, why: 'partition {n1 n2} | {n1 n3} | {n1 n4}' })).toBe(text);
+  expect(faultEventInWords(withFaultAction({ ...event, why: 'partition {n1 n2} | {n1 n3} | {n1 n4}' }))).toBe(text);
 });
 
 it('gives the latency of a link, unless an old trace has not recorded it', () => {

@@ -120,11 +120,11 @@ describe('the advice for a gap', () => {
     [{}, 'campaign', 'run more seeds'],
     [{ families: ['link', 'pause'] }, 'campaign', 'allow them in "swarm"'],
     [{ families: ['link', 'pause', 'crash'] }, 'campaign', 'allow partition in "swarm", and run more seeds'],
-    [undefined, 'campaign', 'allow them in "swarm"'],
+    [{ strategies: 'as-written' }, 'campaign', 'allow them in "swarm"'],
     [{}, 'run', 'use fuzz'],
-    [undefined, 'run', 'allow them in "swarm", and use fuzz'],
+    [{ strategies: 'as-written' }, 'run', 'allow them in "swarm", and use fuzz'],
   ])('of crashes and partitions, with the swarm %j in a %s, is: %s', (swarm, subject, advice) => {
-    expect(adviceFor(swarm === undefined ? {} : { swarm }, onlyLinks, subject)).toBe(advice);
+    expect(adviceFor({ swarm }, onlyLinks, subject)).toBe(advice);
   });
 
   it('does not ask for random targets if the clients have them', () => {

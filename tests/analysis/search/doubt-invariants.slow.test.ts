@@ -1,4 +1,4 @@
-import { afterAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { expectNoFailure } from '../../../host/api/testing.js';
 import { getOrInsert } from '../../../base/maps.js';
 import { defineProtocol, ms } from '../../../engine/index.js';
@@ -137,30 +137,25 @@ describe('a doubt', () => {
     const protocol = defineProtocol({ name: 'typo', volatile: () => ({ role: 'Leader' }), invariants });
     export const scenario = defineScenario({ name: 'typo', summary: 'A test.', protocol, nodes: 2, until: '1s', swarm: {} });`;
 
-  async function expectDoubt(...argv: string[]) {
+  async function expectDoubt(expected: number, ...argv: string[]) {
     const { status, stdout } = await place.run([...argv, '--json']);
     const report = JSON.parse(stdout);
-    expect([status, report.checked ?? []]).toEqual([0, []]);
+    expect([status, report.checked ?? []]).toEqual([expected, []]);
     expect(report.notChecked).toContainEqual({ check: 'No Leader', reason: REASON });
     expect(report.doubtedInvariants).toMatchObject([{ invariant: 'No Leader', wasSeenToFail: false }]);
     return report;
   }
 
-  it('is in the results of run, fuzz and merge, and changes no exit status', async () => {
+  it('is in the results of run, fuzz and merge, which are undecided without another check', async () => {
     const file = place.write('typo.mjs', SOURCE);
-    await expectDoubt('run', file);
-    await expectDoubt('run', file, '--seeds', '2');
-    const { campaign } = await expectDoubt('fuzz', file, '--runs', '3');
-    await expectDoubt('merge', campaign);
+    await expectDoubt(0, 'run', file);
+    await expectDoubt(3, 'run', file, '--seeds', '2');
+    const { campaign } = await expectDoubt(3, 'fuzz', file, '--runs', '3');
+    await expectDoubt(3, 'merge', campaign);
   });
 
-  it('is a warning in a test', async () => {
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-    try {
-      await expectNoFailure(withInvariant(oneLeader('leader')), { seeds: 2 });
-      expect(warn).toHaveBeenCalledWith(expect.stringContaining('not checked: Mine: never seen to fail'));
-    } finally {
-      warn.mockRestore();
-    }
+  it('leaves a test without another check undecided', async () => {
+    const test = expectNoFailure(withInvariant(oneLeader('leader')), { seeds: 2 });
+    await expect(test).rejects.toThrow(/^\? [^]*not checked: Mine: never seen to fail/);
   });
 });

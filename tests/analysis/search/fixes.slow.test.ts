@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, it, vi, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { expectFixed, expectHolds } from '../../../host/api/testing.js';
 import { HANDLER_EDITS, withHandlerEdit } from '../../../bench/fixes/handler-edits.js';
 import { replayRevision } from '../../../bench/fixes/replay-revision.js';
@@ -15,6 +15,7 @@ import { fixPlanOf } from '../../../analysis/search/fixes/fix-plan.js';
 import { freedomOf, variationOf } from '../../../analysis/search/fixes/variation.js';
 import { fuzzSeed } from '../../../analysis/search/index.js';
 import { strategyOf } from '../../../analysis/search/strategies/portfolio.js';
+import { RUNTIME_VERSION } from '../../../harness/stored/runtime-version.js';
 
 const named = (name: string) => scenarioNamed(name) as Scenario;
 const ABOUT = { format: 'splitbrain-repro', version: 1, scenario: 'raft/stormy', seed: '1' } as const;
@@ -145,7 +146,12 @@ describe('the seeds after a default campaign', () => {
 
 describe('expectFixed', () => {
   const scenario = named('raft/bug-stale-read');
-  const run = { seed: '1', property: 'linearizable', plan: { nodes: 3, until: '100ms' } };
+  const run = {
+    seed: '1',
+    property: 'linearizable',
+    runtimeVersion: RUNTIME_VERSION,
+    plan: { nodes: 3, until: '100ms' },
+  };
 
   it('fails where expectHolds passes', async () => {
     expectHolds(scenario, { ...run, bug: 'reads-local' });
@@ -160,15 +166,13 @@ describe('expectFixed', () => {
     );
   });
 
-  it('passes without the bug, and warns of a short search', async () => {
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-    onTestFinished(() => warn.mockRestore());
-    await expectFixed(scenario, run, { runs: 5 });
-    expect(warn).toHaveBeenCalledWith(expect.stringContaining('too little to confirm a fix'));
+  it('passes without the bug, but not after a short search', async () => {
+    await expectFixed(scenario, run, { runs: 41 });
+    await expect(expectFixed(scenario, run, { runs: 5 })).rejects.toThrow(/^\? .*too little to confirm a fix/);
   });
 
-  it('is called by an exported test, with a visible budget', () => {
+  it('is called by an exported test, with the default budget', () => {
     const code = testCode({ ...ABOUT, property: 'progress', settings: { nodes: '3' } });
-    expect(code).toMatch(/await expectFixed\(scenario, \{[^]*settings: \{ nodes: '3' \}[^]*\}, \{ runs: 200 \}\);/);
+    expect(code).toMatch(/await expectFixed\(scenario, \{[^]*settings: \{ nodes: '3' \}[^]*\}\);/);
   });
 });

@@ -31,6 +31,23 @@ test('a hang that never ends is followed briefly in later seeds, with its line, 
   expect(await outcome(never, FIRST_SHORTENED_SEED)).toEqual(beforeSamples);
 });
 
+test('a worker repeats only the samples that it has not run as seeds, and then announces its own run again', async () => {
+  const never = waitingFor(Infinity);
+  for (const seed of [1, 2, 4, 5]) await outcome(never, seed);
+  const seeds: string[] = [];
+  const onRun = ({ seed }) => void seeds.push(seed);
+  const late = await inMacrotask(() => fuzzSeed(never, `${FIRST_SHORTENED_SEED}`, { settings: {}, onRun }));
+  expect(seeds).toEqual(['3', `${FIRST_SHORTENED_SEED}`]);
+  expect(late).toEqual(await outcome(waitingFor(Infinity), FIRST_SHORTENED_SEED));
+});
+
+test('a seed that was not examined for warnings is no sample', async () => {
+  const never = waitingFor(Infinity);
+  for (let seed = 1; seed < FIRST_SHORTENED_SEED; seed++)
+    await inMacrotask(() => fuzzSeed(never, `${seed}`, { settings: {}, warnings: false }));
+  expect((await outcome(never, FIRST_SHORTENED_SEED)).warnings![0]!.message).toContain('never ended in sample runs');
+});
+
 test('a wait that ends after a minute is no hang, even in the seed that makes the samples', async () => {
   expect((await outcome(waitingFor(60), FIRST_SHORTENED_SEED)).warnings).toBeUndefined();
 });

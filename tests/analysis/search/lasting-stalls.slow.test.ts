@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { defineProtocol, ms, seconds } from '../../../engine/index.js';
-import { defineScenario, runScenario } from '../../../harness/index.js';
+import { defineScenario } from '../../../harness/index.js';
 import { fuzzSeed } from '../../../analysis/search/index.js';
 
 const TICK = ms(5);
@@ -50,62 +50,17 @@ const scenario = (options, more = {}) =>
   });
 const outcome = (one, seed: number) => fuzzSeed(one, `${seed}`, { settings: {} });
 const stallOf = ({ warnings }) => warnings.find(({ cause }) => cause === 'get stalled');
-const SHORTENED = /not followed further, because it never ended in sample runs/;
-const FIRST_SHORTENED_SEED = 13;
+const LATER_SEED = 13;
 
-describe('a stall that never ends', () => {
-  it('is followed to the limit in the first seeds of a campaign, and briefly in later ones', () => {
-    const never = scenario({ recovers: 0 });
-    expect(stallOf(outcome(never, 1)).message).toMatch(/still not served 4 minutes after the run$/);
-    const later = stallOf(outcome(never, FIRST_SHORTENED_SEED));
-    expect([later.kind, later.message]).toEqual(['stall', expect.stringMatching(SHORTENED)]);
-  });
-
-  it('has the same outcome whichever seeds its worker has run before', () => {
-    const [busy, fresh] = [scenario({ recovers: 0 }), scenario({ recovers: 0 })];
-    for (const seed of [1, 14, 15]) outcome(busy, seed);
-    expect(outcome(busy, 20)).toEqual(outcome(fresh, 20));
-  });
-
-  it('is followed to the limit if the verdict depends on it', () => {
-    const { property, message } = outcome(scenario({ recovers: 0 }, { strict: true }), FIRST_SHORTENED_SEED);
-    expect([property, message]).toEqual(['strict/stall', expect.stringMatching(/4 minutes after the run$/)]);
-  });
-
-  it('announces its sample runs, and then its own run again', () => {
-    const seeds: string[] = [];
-    fuzzSeed(scenario({ recovers: 0 }), '13', { settings: {}, onRun: ({ seed }) => void seeds.push(seed) });
-    expect(seeds).toEqual([1, 2, 3, 4, 5].flatMap((number) => [`${number}`, '13']));
-  });
-
-  it('repeats only the samples that its worker has not run as seeds', () => {
-    const never = scenario({ recovers: 0 });
-    const seeds: string[] = [];
-    for (const seed of [1, 2, 4, 5]) outcome(never, seed);
-    const late = fuzzSeed(never, '13', { settings: {}, onRun: ({ seed }) => void seeds.push(seed) });
-    expect(seeds).toEqual(['3', '13']);
-    expect(late).toEqual(outcome(scenario({ recovers: 0 }), 13));
-  });
-
-  it('takes no sample from a seed that was not examined for warnings', () => {
-    const never = scenario({ recovers: 0 });
-    for (let seed = 1; seed < FIRST_SHORTENED_SEED; seed++)
-      fuzzSeed(never, `${seed}`, { settings: {}, warnings: false });
-    expect(stallOf(outcome(never, FIRST_SHORTENED_SEED)).message).toMatch(SHORTENED);
-  });
+it('a stall that never ends is followed to the limit in every seed, and fails it', () => {
+  for (const seed of [1, LATER_SEED]) {
+    const { property, message } = outcome(scenario({ recovers: 0 }), seed);
+    expect([property, message]).toEqual(['progress/stuck', expect.stringMatching(/minutes after the run$/)]);
+  }
 });
 
 describe('a stall that ends after a minute', () => {
   it.each(['timer', 'clock', 'ticks'])('is late in every seed if the protocol waits by its %s', (by) => {
-    expect(stallOf(outcome(scenario({ recovers: 1, by }), FIRST_SHORTENED_SEED)).kind).toBe('late');
-  });
-
-  it('is late in the rare seeds that have set a timer, although no sample has', () => {
-    const rarely = scenario({ recovers: 0.03, by: 'timer' });
-    const isLate = (seed: number) => stallOf(runScenario(rarely, { seed: `${seed}` })).kind === 'late';
-    const seeds = Array.from({ length: 100 }, (_, i) => FIRST_SHORTENED_SEED + i);
-    const [late, stuck] = [seeds.find(isLate), seeds.find((seed) => !isLate(seed))];
-    expect(stallOf(outcome(rarely, stuck)).message).toMatch(SHORTENED);
-    expect(stallOf(outcome(rarely, late)).kind).toBe('late');
+    expect(stallOf(outcome(scenario({ recovers: 1, by }), LATER_SEED)).kind).toBe('late');
   });
 });

@@ -13,6 +13,7 @@ import { catalogue } from '../../../scenarios/index.js';
 import { addedBy } from '../../../harness/check/added.js';
 import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
 import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
+import { uniform } from '../../../analysis/search/strategies/strategies.js';
 
 const base: ScenarioInput = {
   name: 'my/swarm',
@@ -42,7 +43,7 @@ function storm(swarm: ScenarioInput['swarm'], more: Partial<ScenarioInput> = {})
 }
 
 const SEEDS = Array.from({ length: 60 }, (_, i) => `${i + 1}`);
-const drawnBy = (scenario: Scenario): SwarmPlan[] => SEEDS.map((seed) => drawSwarm(scenario, seed));
+const drawnBy = (scenario: Scenario): SwarmPlan[] => SEEDS.map((seed) => uniform.plan(scenario, seed));
 
 describe('the strategy uniform', () => {
   it('generates the same faults for a seed when more features are enabled', () => {

@@ -75,12 +75,14 @@ it('a missing "for" is not blamed on a fault of the fuzzer or of a repro', () =>
     expect(violations[0]!.message).toMatch(/; still active: fault 1 \(pause\)$/);
 });
 
-it('a request type that makes no progress is a warning, unless a property requires it', () => {
+it('a request type that makes no progress is stuck, and violates a property that requires it', () => {
   const both = { ...clients, count: 4, operations: [{ request: 'ask' }, { request: 'tell' }] };
   const served = run({ clients: both, options: { answersUntilMs: 9_000 } });
-  expect([served.verdict, served.warnings[0]]).toMatchObject(['ok', { kind: 'stall', cause: 'tell stalled' }]);
+  expect(served.violations).toMatchObject([{ property: 'progress/stuck', cause: 'tell stalled' }]);
   const asked = { property: 'eventually', holds: { event: 'ok', name: 'tell' }, within: '1s' };
-  expect(run({ clients: both, options: { answersUntilMs: 9_000 }, properties: [asked] }).verdict).toBe('violation');
+  expect(run({ clients: both, options: { answersUntilMs: 9_000 }, properties: [asked] }).violations[0].property).toBe(
+    'eventually',
+  );
 });
 
 describe('the progress check', () => {

@@ -45,14 +45,13 @@ const fuzz = (scenario, seeds, options = {}) =>
 const failuresIn = (outcomes) => outcomes.filter(({ verdict }) => verdict !== 'ok');
 const warningsIn = (outcomes) => outcomes.flatMap(({ warnings = [] }) => warnings);
 
-function firstWarning(scenario) {
+const firstFailure = (scenario) => {
   for (const seed of seedsUpTo(40)) {
-    const { verdict, warnings } = fuzzSeed(scenario, seed, { settings: {} });
-    expect(verdict).toBe('ok');
-    if (warnings) return warnings[0];
+    const outcome = fuzzSeed(scenario, seed, { settings: {} });
+    if (outcome.verdict !== 'ok') return outcome;
   }
   return undefined;
-}
+};
 
 function walksOf(scenario, seeds) {
   const plans = [];
@@ -79,14 +78,14 @@ describe.each([
     expect(strategies(scenarioWith(spelling))).toEqual(strategies(scenarioWith({})));
   });
 
-  it('gets a warning with a repro for a missing failover, and none after the fix', () => {
+  it('fails for a missing failover, and passes after the fix', () => {
     const broken = walking(scenarioWith({ ...spelling, options: { needs: ['n2'] } }));
     const fixed = walking(scenarioWith(spelling));
-    const { message, repro } = firstWarning(broken);
-    expect(message).toMatch(/while n2 stays down.*may hold for n1 or n3\..*permanent: true.*permanent: false/);
-    const replayed = runRepro(withSettings(broken, repro.settings), repro);
+    const { message, repro } = firstFailure(broken);
+    expect(message).toContain('while n2 is down');
+    const replayed = runRepro(broken, repro);
     expect(replayed).toMatchObject({ verdict: 'violation', result: { digest: repro.digest } });
-    expect(runRepro(withSettings(fixed, repro.settings), repro).verdict).toBe('ok');
+    expect(runRepro(fixed, repro).verdict).toBe('ok');
     expect(warningsIn(fuzz(fixed, Number(repro.seed)))).toEqual([]);
   });
 });
@@ -100,8 +99,8 @@ describe('permanent outages of named nodes', () => {
     expect(walks.flatMap(({ faults }) => faults.filter(isPermanentCrash))).toEqual([]);
   });
 
-  it('warn of a needed node that does the same as the others, even if it is called master', () => {
-    expect(firstWarning(underMaster(['master'])).message).toContain('while master stays down');
+  it('fail for a needed node that does the same as the others, even if it is called master', () => {
+    expect(firstFailure(underMaster(['master'])).message).toContain('while master is down');
   });
 
   it.each([[['r1', 'r2']], [{ not: 'master' }]])('take only the nodes that %j selects, and then fail', (permanent) => {
@@ -109,24 +108,18 @@ describe('permanent outages of named nodes', () => {
     expect(failuresIn(fuzz(underMaster(['master', 'r1'], { permanent }), 6))[0].message).toContain('while r1 is down');
   });
 
-  it('warn of a single stuck key, in a strict scenario and in a replay too', () => {
+  it.each([NAMED, {}])('fail for a single stuck key only with a claim, among the nodes %j', (nodes) => {
     const read = (node, { ref, args }) => void ((args.key === 'x' || hears(node, 'n2')) && node.reply(ref, null));
-    const sharded = (strict) =>
-      walking(scenarioWith({ ...NAMED, clients: { ...CLIENTS, count: 4, keys: 2 }, strict }, { onRequest: { read } }));
-    for (const scenario of [sharded(false), sharded(true)]) {
-      const { message, repro } = firstWarning(scenario);
-      expect(message).toContain('while n2 stays down');
-      expect(runRepro(withSettings(scenario, repro.settings), repro).verdict).toBe('violation');
-      expect(runRepro(scenario, repro)).toMatchObject({ verdict: 'ok', warnings: [{ message }] });
-    }
+    const clients = { ...CLIENTS, count: 4, keys: 2 };
+    const sharded = (swarm) => walking(scenarioWith({ ...nodes, clients, swarm }, { onRequest: { read } }));
+    expect(failuresIn(fuzz(sharded({}), 20))).toEqual([]);
+    expect(firstFailure(sharded({ permanent: true })).message).toContain('while n2 is down');
   });
 
-  it.each([[['n1', 'n2', 'n3']], [['oslo', 'paris', 'rome']]])('only warn if a final check fails among %j', (nodes) => {
+  it.each([[['n1', 'n2', 'n3']], [['oslo', 'paris', 'rome']]])('fail a final check among %j', (nodes) => {
     const invariants = [agreedLeader(({ members }) => members[0], { withinMs: 500 })];
     const election = scenarioWith({ nodes, clients: undefined, progress: undefined }, { invariants });
-    expect(firstWarning(walking(election)).message).toContain(
-      `while ${nodes[0]} stays down, Agreed Leader is violated`,
-    );
+    expect(firstFailure(walking(election)).property).toBe('Agreed Leader');
   });
 
   it('keep all nodes when they are shrunk, because the claim is about this cluster', () => {

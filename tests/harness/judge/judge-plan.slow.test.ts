@@ -212,7 +212,6 @@ describe('all commands agree', () => {
     };
     expect(await propertyWith({ swarm: true })).toBe('progress/stuck');
     expect(await propertyWith({ swarm: false })).toBe('progress/stuck');
-    expect(await propertyWith({ swarm: false })).toBeNull();
   });
 
   it('that a sole server passes listed seeds', async () => {

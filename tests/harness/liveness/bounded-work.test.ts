@@ -10,9 +10,9 @@ it('ends a continuation once it has stored far more than its run', async () => {
     splitbrain.serve({ write: () => new Promise(() => {}) });`;
   const script = [{ at: '100ms', client: 'c1', target: 'n1', request: 'write', args: {} }];
   const setup = { nodes: 1, define: { library: true, requests: ['write'] }, script, until: '2s' };
-  const { warnings } = await inMacrotask(() => runScenario(scenarioOf({ 'node.js': node }, setup), { seed: '1' }));
+  const { violations } = await inMacrotask(() => runScenario(scenarioOf({ 'node.js': node }, setup), { seed: '1' }));
   // At 200 kB a second, 4 MB take 20 s. The limit of events alone would allow 20 minutes.
-  expect(warnings[0].message).toMatch(/is still waiting after 2\d(\.\d)? s/);
+  expect(violations[0].message).toMatch(/is still waiting after 2\d(\.\d)? s/);
 });
 
 it('lists a subject as undecided if the budget ends first', () => {

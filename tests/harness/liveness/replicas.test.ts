@@ -10,11 +10,13 @@ const faults = [restartOf('n3')];
 const removal = (args) => [{ at: '1s', client: 'c4', target: 'n1', request: 'remove', args }];
 
 describe('a replica that never catches up', () => {
-  it('is a warning in a run, also in a live one', () => {
-    const { verdict, warnings } = run(counter, { options: NEVER, faults });
+  it('fails a run, also a live one', () => {
+    const { violations } = run(counter, { options: NEVER, faults });
     const message = expect.stringMatching(/^n3 never catches up: it stays at \d+, while n1 .*reach/);
-    expect([verdict, warnings]).toMatchObject(['ok', [{ kind: 'stall', node: 'n3', message }]]);
-    expect(openRun(scenarioOf(counter, { options: NEVER, faults }), { seed: '1' }).finish().warnings).toEqual(warnings);
+    expect(violations).toMatchObject([{ property: 'progress/stuck', node: 'n3', message }]);
+    expect(openRun(scenarioOf(counter, { options: NEVER, faults }), { seed: '1' }).finish().violations).toEqual(
+      violations,
+    );
   });
 
   it('is not fixed by deleting the positions', async () => {

@@ -50,9 +50,9 @@ describe.each([
 ])('%s', (_, lockedKey, keys, message) => {
   const locked = { nodes: 1, clocks: true, options: { lockedKey }, clients: { keys }, faults: [restartOf('n1')] };
 
-  it('that is stuck is a warning in a run', () => {
-    const warned = { verdict: 'ok', warnings: [{ kind: 'stall', message: expect.stringMatching(message) }] };
-    expect(run(shop, locked)).toMatchObject(warned);
+  it('that is stuck fails a run', () => {
+    const failed = { violations: [{ property: 'progress/stuck', message: expect.stringMatching(message) }] };
+    expect(run(shop, locked)).toMatchObject(failed);
   });
 
   it('that is stuck fails a campaign, with a repro that the fix passes', () => {
@@ -62,9 +62,8 @@ describe.each([
     expect(runRepro(scenarioOf(shop, { ...locked, options: {} }), outcome.repro).verdict).toBe('ok');
   });
 
-  it('does not fail if a lease without a timer frees it late, or if the scenario has no progress', () => {
+  it('does not fail if a lease without a timer frees it late', () => {
     expect(fuzz(shop, { ...locked, options: { lockedKey, leaseS: 60 } }).verdict).toBe('ok');
-    expect(fuzz(shop, { ...locked, progress: undefined }).verdict).toBe('ok');
   });
 });
 

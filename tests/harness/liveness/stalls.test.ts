@@ -1,4 +1,4 @@
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { expectNoFailure } from '../../../host/api/testing.js';
 import { defineProtocol } from '../../../engine/index.js';
 import { defineScenario, readYamlScenario, runScenario } from '../../../harness/index.js';
@@ -37,12 +37,12 @@ const run = (scenario) => runScenario(scenario, { seed: '1' });
 
 describe('a kind of request', () => {
   it.each([
-    ['stops', ['ping', 'put'], {}, /^put was not served after .*\(read-only\)$/],
-    ['never succeeds', ['ping', 'never'], { faults: [] }, /^never was not served during the run/],
-    ['stays collapsed', ['ping', 'put'], { options: { putsPerReply: 3 } }, /only 3\d % .* against 100 %/],
-  ])('is reported if it %s', (_, requests, more, message) => {
+    ['stops', ['ping', 'put'], {}, /^put was not served after .*\(read-only\)$/, 'violation'],
+    ['never succeeds', ['ping', 'never'], { faults: [] }, /^never was not served during the run/, 'ok'],
+    ['stays collapsed', ['ping', 'put'], { options: { putsPerReply: 3 } }, /only 3\d % .* against 100 %/, 'ok'],
+  ])('is reported if it %s', (_, requests, more, message, expected) => {
     const { verdict, stalls } = run(bare(requests, more));
-    expect([verdict, stalls]).toEqual(['ok', [{ request: requests[1], message: expect.stringMatching(message) }]]);
+    expect([verdict, stalls]).toEqual([expected, [{ request: requests[1], message: expect.stringMatching(message) }]]);
   });
 
   it('is not reported if it recovers', () => {
@@ -56,14 +56,10 @@ describe('a kind of request', () => {
     });
   });
 
-  it('is a warning in a test, which still passes', async () => {
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-    onTestFinished(() => warn.mockRestore());
-    await expectNoFailure(bare(['ping', 'put']), { seeds: 1 });
-    expect(warn.mock.calls).toEqual([
-      [expect.stringContaining('not checked: state outside the nodes')],
-      [expect.stringContaining('1 of 1 runs had warnings; seed 1: put was not served')],
-    ]);
+  it('fails a test', async () => {
+    await expect(expectNoFailure(bare(['ping', 'put']), { seeds: 1 })).rejects.toThrow(
+      /progress\/stuck\s+put was not served/,
+    );
   });
 
   it('counts as answered without the name of a node, as for a client program', () => {

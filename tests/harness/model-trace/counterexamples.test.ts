@@ -12,7 +12,11 @@ function follow(trace: string, traceFile = 'trace'): Followed {
   return followModel(trace, MAPPING, { traceFile });
 }
 
-function expectCounterexample({ answer, isCounterexample, notChecked }: Followed, ...checks: string[]): void {
+function expectCounterexample(
+  { answer, undecided, isCounterexample, notChecked }: Followed,
+  ...checks: string[]
+): void {
+  expect(undecided).toContain('its failure is not reproduced');
   expect({ answer, isCounterexample }).toEqual({ answer: 'conforms', isCounterexample: true });
   expect(notChecked.map(({ check }) => check)).toEqual(checks);
 }
@@ -99,9 +103,11 @@ describe('an ITF trace', () => {
     expectOrdinaryTrace(follow(itf({ '#meta': { status: 'passed' }, loop: null })));
   });
 
-  it("has Apalache's result only in its file name", () => {
+  it('of Apalache is a counterexample, unless it has the name of an example', () => {
     expectCounterexample(follow(itf({}), 'out/violation1.itf.json'), "the model's error");
-    expectOrdinaryTrace(follow(itf({}), 'violation/example1.itf.json'));
+    const ofApalache = itf({ '#meta': { description: 'Created by Apalache on a Thursday' } });
+    expectCounterexample(follow(ofApalache, 'verify.itf.json'), "the model's error");
+    expectOrdinaryTrace(follow(ofApalache, 'violation/example1.itf.json'));
   });
 
   it.each([{}, { '#tup': [] }, { tag: 'UNIT' }, 'U_OF_UNIT'])('may write a variant without a value as %j', (value) => {

@@ -13,8 +13,7 @@ describe('the example', () => {
   it('Raft conforms to its election model', () => {
     expect(followModel(trace, mapping)).toMatchObject({
       steps: 8,
-      departure: null,
-      undecided: null,
+      answer: 'conforms',
       checked: ['term', 'role', 'votes'],
     });
   });
@@ -85,7 +84,7 @@ describe('traces', () => {
     };
     expect(second).toEqual({ action: 'Stand', picks: { 1: 'n1' }, state: { ...first!.state, ...state } });
     const how = 'protocol: raft\nactions:\n  Stand: tick {1} until candidate\nstate:\n  term: currentTerm\n';
-    expect(followModel(printed, how)).toMatchObject({ steps: 1, departure: null, undecided: null });
+    expect(followModel(printed, how)).toMatchObject({ steps: 1, answer: 'conforms' });
     expect(followModel(printed.replace('n1 :> 1', 'n1 :> 2'), how).departure!.differences).toEqual([
       'currentTerm of n1 is 1; in the model: 2',
     ]);

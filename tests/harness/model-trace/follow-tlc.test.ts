@@ -138,7 +138,7 @@ describe('the output of TLC', () => {
       { check: 'the step back to an earlier state' },
       { check: '1 of 2 error traces' },
     ];
-    expect(followed).toMatchObject({ ...AGREES, steps: 1, notChecked });
+    expect(followed).toMatchObject({ answer: 'conforms', steps: 1, notChecked });
   });
 
   it.each([
@@ -163,7 +163,7 @@ describe('a step without a named action', () => {
     ['a trace module', 'trace == \n <<\n ([term |-> <<0, 0, 0>>]),\n ([term |-> <<0, 1, 0>>])\n >>\n----'],
   ])('is inferred from its state, with %s', (_, trace) => {
     expect(follow(trace)).toMatchObject({
-      ...AGREES,
+      answer: 'conforms',
       inferred: [{ step: 1, action: 'Stand (1: n2)', alternatives: [] }],
     });
   });

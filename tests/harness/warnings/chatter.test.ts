@@ -74,7 +74,8 @@ const scenario = (more) =>
     ...more,
   });
 const run = (more, options = {}) => runScenario(scenario(more), { seed: '1', ...options });
-const causesIn = ({ warnings }) => warnings.filter(({ kind }) => kind === 'chatter').map(({ cause }) => cause);
+const causesIn = ({ violations }) =>
+  violations.filter(({ property }) => property === 'strict/chatter').map(({ cause }) => cause);
 const LOOP = 'chatter of Append and Reject';
 
 describe('messages that answer each other without end', () => {
@@ -90,7 +91,7 @@ describe('messages that answer each other without end', () => {
       'beside a token': { options: { token: 'start' } },
       'if they multiply': { options: { copies: 2 }, faults: restartAt('880ms') },
     }),
-  )('are a warning %s', (_, more) => {
+  )('are a violation %s', (_, more) => {
     expect(causesIn(run(more))).toEqual([LOOP]);
   });
 
@@ -99,8 +100,8 @@ describe('messages that answer each other without end', () => {
     expect(undecided).toContain('while Append and Reject messages were answering each other');
   });
 
-  it('violate a strict scenario, and leave its digest and trace unchanged', () => {
-    const { violations, result } = run({ strict: true }, { trace: 'events' });
+  it("leave a run's digest and trace unchanged", () => {
+    const { violations, result } = run({}, { trace: 'events' });
     const unexamined = run({}, { warnings: false, trace: 'events' }).result;
     expect(violations[0].property).toBe('strict/chatter');
     expect(result.digest).toBe(unexamined.digest);
@@ -110,8 +111,8 @@ describe('messages that answer each other without end', () => {
   it('are found by an idle walk, whose repro replays', () => {
     const swarm = { strategies: 'walk', endings: ['idle'] };
     const walked = scenario({ clients, faults: [], nodes: 3, until: '4s', swarm });
-    const warnings = ['4', '5', '6'].flatMap((seed) => fuzzSeed(walked, seed, { settings: {} }).warnings ?? []);
-    const { repro } = warnings.find(({ cause }) => cause === LOOP);
+    const outcomes = ['4', '5', '6'].map((seed) => fuzzSeed(walked, seed, { settings: {} }));
+    const { repro } = outcomes.find(({ cause }) => cause === LOOP);
     expect(runRepro(walked, repro).violations[0].property).toBe('strict/chatter');
   });
 
@@ -135,7 +136,7 @@ describe('messages that answer each other without end', () => {
       'after a sync': "fs.writeSync(file, 'x', 0); fs.fsync(file, answer)",
       'after a blocking sync': "fs.writeSync(file, 'x', 0); fs.fsyncSync(file); answer()",
     }),
-  )('are a warning in a library that answers %s', async (_, handler) => {
+  )('are a violation in a library that answers %s', async (_, handler) => {
     const main = `const fs = require('node:fs');
 const isRestart = fs.existsSync('log');
 const file = fs.openSync('log', 'w');
@@ -154,8 +155,8 @@ splitbrain.onMessage(() => ({ ok: false }));
 const ask = () => splitbrain.request(splitbrain.peers[0], { type: 'Snapshot' }).then(ask);
 if (isRestart) ask();`;
     const setup = { nodes: 2, until: '1s', define: { library: true }, faults: restartAt('300ms') };
-    const { warnings } = await runPrograms(main, setup);
-    expect(warnings.map(({ message }) => message)).toEqual([expect.stringMatching(/^Snapshot .* sent \d{4} more/)]);
+    const { violations } = await runPrograms(main, setup);
+    expect(violations.map(({ message }) => message)).toEqual([expect.stringMatching(/^Snapshot .* sent \d{4} more/)]);
   });
 });
 

@@ -38,8 +38,12 @@ const scenario = ({ clients, ...more }) =>
     ...more,
   });
 const run = (more) => runScenario(scenario(more), { seed: '1' });
-const kinds = (more) => run(more).warnings.map(({ kind }) => kind);
-const outcome = (more, seed = '1') => fuzzSeed(scenario(more), seed, { settings: {} });
+const kinds = (more) => {
+  const { violations, warnings } = run(more);
+  return [...violations.map(({ property }) => property), ...warnings.map(({ kind }) => kind)];
+};
+const outcome = (more, seed = '1') =>
+  fuzzSeed(scenario({ swarm: { strategies: 'as-written' }, ...more }), seed, { settings: {} });
 const faults = [{ do: 'crash', target: 'n1', at: '1s', for: '100ms' }];
 const restarted = [
   { do: 'crash', target: 'n1', at: '1s' },
@@ -54,7 +58,7 @@ describe('a request that gets no answer', () => {
     ['long after a fault', { options: { skips: 120 }, faults }, ['timeout']],
     ['long after a crash and a restart', { options: { skips: 120 }, faults: restarted }, ['timeout']],
     ['until after the run', { options: { skips: 9 }, clients: { timeout: '60s' } }, ['timeout']],
-    ['until after the continuation', { options: { skips: 9 }, clients: { timeout: '9000s' } }, ['hang']],
+    ['until after the continuation', { options: { skips: 9 }, clients: { timeout: '9000s' } }, ['strict/hang']],
     [
       'with a lossy link that is unused',
       { options: { skips: 9 }, network: { links: [{ from: 'n1', to: 'n1', loss: 0.1 }] } },
@@ -80,14 +84,14 @@ describe('a request that gets no answer', () => {
 
 it.each([false, true])('a server that has stopped among others is named (retry: %s)', (retry) => {
   const more = { options: { sleepS: NEVER }, nodes: 3, faults, progress: '3s', clients: { retry } };
-  const { verdict, warnings } = run(more);
-  expect([verdict, warnings[0].message]).toEqual(['ok', expect.stringMatching(/^n1 stopped serving get at /)]);
-  expect(openRun(scenario(more), { seed: '1' }).finish().warnings).toEqual(warnings);
+  const { verdict, violations } = run(more);
+  expect([verdict, violations[0].message]).toEqual(['violation', expect.stringMatching(/^n1 stopped serving get at /)]);
+  expect(openRun(scenario(more), { seed: '1' }).finish().violations).toEqual(violations);
 });
 
 it('a stopped server can be explained', async () => {
   const more = { options: { sleepS: NEVER }, nodes: 3, faults };
-  const { message, keySteps } = await chainOf(scenario(more), outcome(more).warnings[0].repro);
+  const { message, keySteps } = await chainOf(scenario(more), outcome(more).repro);
   expect([message, keySteps.at(-1).at]).toEqual([expect.stringMatching(/^n1 stopped/), ['n1']]);
 });
 

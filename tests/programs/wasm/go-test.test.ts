@@ -171,8 +171,8 @@ describe.skipIf(lacksGo)('go test as a program', () => {
     ])('follows the test "%s" up to -timeout', async (name, comment) => {
       const message = expect.stringContaining(`TestUnfinished/${name} has not ended within -timeout`);
       const short = await unfinished(name);
-      expect(short).toMatchObject({ verdict: 'undecided', warnings: [{ message }] });
-      expect(short.warnings[0]!.stack![0]).toMatchObject(lineThat(comment, join(FOLDER, 'lab/unfinished_test.go')));
+      expect(short).toMatchObject({ verdict: 'violation', violations: [{ message }] });
+      expect(short.violations[0]!.stack![0]).toMatchObject(lineThat(comment, join(FOLDER, 'lab/unfinished_test.go')));
       expect((await unfinished(name, '3m')).violations).toMatchObject([{ message }]);
     });
   });

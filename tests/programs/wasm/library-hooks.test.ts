@@ -116,11 +116,11 @@ describe.skipIf(lacksGo)("Go's hooks for libraries", { timeout: BUILD_MS }, () =
     expect(violations.map(({ property }) => property)).toEqual(properties);
   });
 
-  it('warns of a falling term and of a second vote', async () => {
+  it('fails for a falling term and of a second vote', async () => {
     const firstVote = `term 18446744073709551615: for n1 at 0.000 s (main.go:${lineThat('votes first', MAIN).line})`;
-    expect((await run('break-rules', { protocol: checked })).warnings).toMatchObject([
-      { kind: 'term', message: expect.stringMatching(/reached term 3 .* fell back to term 2/) },
-      { kind: 'vote', message: expect.stringContaining(`${firstVote}, and for n2`) },
+    expect((await run('break-rules', { protocol: checked })).violations).toMatchObject([
+      { property: 'strict/term', message: expect.stringMatching(/reached term 3 .* fell back to term 2/) },
+      { property: 'strict/vote', message: expect.stringContaining(`${firstVote}, and for n2`) },
     ]);
   });
 
@@ -156,14 +156,16 @@ describe.skipIf(lacksGo)("Go's hooks for libraries", { timeout: BUILD_MS }, () =
     ]);
   });
 
-  it("warns of a client's unanswered request, but not of the operator's", async () => {
+  it("fails for a client's unanswered request, but not of the operator's", async () => {
     const warningsWith = async (input: Partial<ScenarioInput>): Promise<string[]> => {
-      const { warnings } = await run('unanswered', { ...withMembership(), ...input }, { warnings: true });
-      return warnings.map(({ kind }) => kind);
+      const { violations, warnings } = await run('unanswered', { ...withMembership(), ...input }, { warnings: true });
+      return [...violations.map(({ property }) => property), ...warnings.map(({ kind }) => kind)];
     };
     const faults = (['300ms', '600ms', '900ms', '1200ms'] as const).map((at) => ({ do: 'reconfigure', at }) as const);
     expect(await warningsWith({ faults })).toEqual([]);
-    expect(await warningsWith({ script: [{ at: '1s', client: 'c1', request: 'remove', args: {} }] })).toContain('hang');
+    expect(await warningsWith({ script: [{ at: '1s', client: 'c1', request: 'remove', args: {} }] })).toContain(
+      'strict/hang',
+    );
   });
 
   it.each([

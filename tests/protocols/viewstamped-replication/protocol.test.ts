@@ -82,7 +82,7 @@ describe('the scenarios match their descriptions', () => {
     const { check: _, ...unjudged } = named('reconfiguration');
     const { result } = runScenario(unjudged, { seed: '1' });
     expect(result.history.some(({ f }) => f === 'reconfigure')).toBe(true);
-    expect(runScenario(named('reconfiguration'), { seed: '1' }).consistency?.verdict).toBe('ok');
+    expect(runScenario(named('reconfiguration'), { seed: '1' }).judgement?.verdict).toBe('ok');
   });
 
   it('a request that was retried while pending appears once in the list', () => {

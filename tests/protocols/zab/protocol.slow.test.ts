@@ -115,15 +115,18 @@ describe('laws', () => {
 });
 
 it.each([
-  [true, []],
-  [false, ['n3']],
+  [true, [], []],
+  [false, ['n3'], ['strict/chatter']],
 ])(
   'with yieldsToHigherEpoch: %s, a node that alone accepted a higher epoch leaves these stalls: %j',
-  (yields, stalled) => {
+  (yields, stalled, violated) => {
     const written = named('zab/refused-epoch');
     const [hold, ...crashes] = written.faults.slice(0, -1);
     const withoutLeaderCrash = { ...written, faults: [{ ...hold, for: ms(300) }, ...crashes], properties: [] };
     const run = runScenario(withoutLeaderCrash, { seed: '1', options: { yieldsToHigherEpoch: yields } });
-    expect([run.violations, run.stalls.map(({ node }) => node)]).toEqual([[], stalled]);
+    expect([run.violations.map(({ property }) => property), run.stalls.map(({ node }) => node)]).toEqual([
+      violated,
+      stalled,
+    ]);
   },
 );

@@ -84,7 +84,7 @@ export function usedTable<Into extends TableTarget>(
 
 /** Returns the columns that `where` and `zone` read. */
 function namedColumns({ headings, sample }: Table, { where = [], zone = [] }: ReadOptions): number[] {
-  const names = [...where.map((condition) => rowFilter(condition, () => false).column), ...zone];
+  const names = [...where.map((condition) => rowFilter(condition, () => false, undefined).column), ...zone];
   return names.map((name) => columnNamed(headings.length > 0 ? headings : (sample[0] ?? []).map(() => ''), name));
 }
 

@@ -24,7 +24,7 @@ export function replayOutcome(report: ReplayFacts): ReplayOutcome {
   if (of === 'trace') return earlierRules ? 'earlierTrace' : 'different';
   if (earlierRules && failure === null && run.verdict !== 'undecided') return 'earlierRepro';
   if (failure !== 'gone') return failure ?? 'undecided';
-  if (notChecked !== undefined || openPoint(run, 'run') !== undefined) return 'hidden';
+  if (notChecked !== undefined || openPoint({ ...run, checked: undefined }, 'run') !== undefined) return 'hidden';
   // A repro does not always describe a failure: the visualizer can also save a passing run as a repro.
   return difference === null && digest === recorded ? 'saved' : 'gone';
 }

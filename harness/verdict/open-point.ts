@@ -2,11 +2,12 @@ import type { NotChecked } from '../../engine/index.js';
 import { checksNothing } from '../check/checks-nothing.js';
 import type { GapSubject } from '../reach/gaps.js';
 import { untestedAim } from './untested-aim.js';
+import { isToDo } from '../check/to-do.js';
 
 /** All that is known about one or more runs without a violation. The reports of the commands have these fields. */
 export interface PassedEvidence {
   readonly notChecked?: readonly NotChecked[] | undefined;
-  /** The checks of a campaign. A single run may go without any. */
+  /** The checks of several runs. A single run may go without any, and omits this. */
   readonly checked?: readonly (string | { readonly check: string })[] | undefined;
   readonly warnings?: readonly { readonly isQuestion?: true | undefined }[] | undefined;
   readonly doubtedInvariants?: readonly { readonly violation?: string | undefined }[] | undefined;
@@ -26,6 +27,8 @@ export function openPoint(evidence: PassedEvidence, subject: GapSubject): string
   const untested = untestedAim(notChecked, subject);
   if (untested !== undefined) return untested;
   const names = checked?.map((entry) => (typeof entry === 'string' ? entry : entry.check));
-  if (subject !== 'run' && names !== undefined && checksNothing(names)) return 'nothing was checked';
+  const isAccepted = notChecked.some((gap) => gap.check === 'results' && !isToDo(gap));
+  if (names !== undefined && checksNothing(names) && !isAccepted)
+    return 'nothing was checked; add a check, or a reason in notChecked.results';
   return rarelyChecked.length > 0 ? 'most runs skipped a final check' : undefined;
 }

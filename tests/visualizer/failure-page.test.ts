@@ -212,7 +212,7 @@ describe.skipIf(browserMissing)('the page of a failure', () => {
     expect(await page.locator('.load .scroll-y').evaluate((box) => box.scrollHeight - box.clientHeight)).toBe(0);
   });
 
-  it('shows no ✓ for a stall, and does not blame a dependency that fails open', async () => {
+  it('notes a stall, and does not blame a dependency that fails open', async () => {
     const file = place.write(
       'stall.yaml',
       `name: stall
@@ -224,15 +224,15 @@ parts:
 clients: { count: 3, rate: 10, timeout: 500ms, load: { spikes: [{ at: 1s, for: 1s, factor: 6 }] }, operations: [{ request: work }] }
 until: 9s`,
     );
-    expect((await place.run(['run', file, '--html', 'run.html'])).stdout).toContain('no violation, but db stalled');
+    expect((await place.run(['run', file, '--html', 'run.html'])).stdout).toContain('db stalled');
     const opened = await openPage(browser, readFileSync(place.path('run.html'), 'utf8'), {}, '#at=700000');
     onTestFinished(opened.close);
     ({ page } = opened);
-    expect(await page.getByTestId('verdict').innerText()).toMatch(/^!\s+warning, but no violation$/);
+    expect(await page.getByTestId('verdict').innerText()).toMatch(/^✓\s+ok, but \d warnings$/);
     expect(await page.locator('.first-unrecovered th').innerText()).toBe('db');
     expect(await page.locator('.clock strong').innerText()).toMatch(/^0\.700/);
     await click('other seeds');
-    expect(await page.locator('.seeds a').first().innerText()).toBe('! 1');
+    expect(await page.locator('.seeds a').first().innerText()).toBe('✓ 1');
     await click('stage');
     await page.keyboard.press('End');
     await page.locator('.stage-caption', { hasText: 'no violation, but db stalled' }).waitFor();

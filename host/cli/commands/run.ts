@@ -35,7 +35,6 @@ import {
 } from '../options.js';
 import { RunProgress } from '../run-progress.js';
 import { runawayReport, warnOfUnwritten } from '../runaway-report.js';
-import { checksNothing } from '../../../harness/check/checks-nothing.js';
 import { addedReach } from '../../../harness/reach/reach.js';
 import { mainUncheckedLines, uncheckedLines } from '../../../analysis/report/text/coverage-lines.js';
 import { addedTotals, concludedTotals } from '../../../analysis/search/fuzz/check-tally.js';
@@ -299,10 +298,7 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   const { checked, notChecked, ...doubted } = withDoubts(listed, doubts);
   const warnings = outcomes.flatMap((outcome) => outcome.warnings ?? []);
   const unfinished = undecided > 0 || isInterrupted ? 'some runs have no verdict' : undefined;
-  const whyUndecided =
-    unfinished ??
-    openPoint({ notChecked, warnings, ...doubted }, 'run') ??
-    (checksNothing(checked) ? 'nothing was checked' : undefined);
+  const whyUndecided = unfinished ?? openPoint({ checked, notChecked, warnings, ...doubted }, 'run');
   const ofPassed =
     whyUndecided === undefined ? { verdict: 'ok' as const } : { verdict: 'undecided' as const, whyUndecided };
 

@@ -85,7 +85,8 @@ export async function executeRun(
 
 /** A run that has passed is undecided as the result of a command, if it has not tested what the scenario asks for. */
 function withOpenPoint(report: RunReport): RunReport {
-  const undecided = report.verdict === 'ok' && report.expected ? openPoint(report, 'run') : undefined;
+  const undecided =
+    report.verdict === 'ok' && report.expected ? openPoint({ ...report, checked: undefined }, 'run') : undefined;
   return undecided === undefined ? report : { ...report, verdict: 'undecided', undecided, expected: false };
 }
 

@@ -92,7 +92,7 @@ it.each(['vmThreads', 'vmForks'])("works in vitest's %s", { timeout: PATIENCE_MS
     'pooled.test.mjs',
     `${IMPORTS} import cases from './cases.cjs'; const mocks = vi; ${ES_CASES}
     import { testScenario } from 'splitbrain/vitest';
-    testScenario(await node.loadScenario('ambient.yaml'), { seeds: 1 });`,
+    testScenario(scenarios.withSettings(await node.loadScenario('ambient.yaml'), { 'notChecked.results': 'none' }), { seeds: 1 });`,
   );
   expect(outputOf(`${root}node_modules/vitest/vitest.mjs`, 'run', '--pool', pool, 'pooled')).toContain('12 passed');
 });

@@ -42,11 +42,9 @@ module.exports = ({ test, expect, mocks, engine, node, runtime, scenarios, testi
 
   test('a passing test prints its limits', async () => {
     const warn = mocks.spyOn(console, 'warn').mockImplementation(() => {});
-    await check('threads');
-    expect(warn.mock.calls).toEqual([
-      ['! threads: no run failed, but nothing was checked'],
-      [expect.stringMatching(/^threads: not checked: data races: /)],
-    ]);
+    const scenario = await node.loadScenario('threads.yaml');
+    await testing.expectNoFailure(scenarios.withSettings(scenario, { 'notChecked.results': 'none' }), { seeds: 1 });
+    expect(warn.mock.calls).toContainEqual([expect.stringMatching(/^threads: not checked: data races: /)]);
   });
 
   test('handlers of the test file can use objects, maps and sets', async () => {

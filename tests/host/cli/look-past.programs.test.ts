@@ -7,7 +7,9 @@ afterAll(() => place.remove());
 
 const WITH_CRASHES = 'swarm: { families: [crash] }';
 
-function scenario(name, program, fields = '') {
+const AS_WRITTEN = 'swarm: { strategies: as-written }';
+
+function scenario(name, program, fields = AS_WRITTEN) {
   place.write(`${name}.cjs`, `const [fs, net] = [require('fs'), require('net')];\n${program}`);
   place.write(
     `${name}.yaml`,
@@ -182,8 +184,8 @@ func main() {
 }`;
 
   it.each([
-    ['One write of 15 bytes from n2 arrived at n1 in 2 pieces', 'receive', 'send', ''],
-    ['A socket error (connection refused) ends the process of n2', 'save', 'send', ''],
+    ['One write of 15 bytes from n2 arrived at n1 in 2 pieces', 'receive', 'send', AS_WRITTEN],
+    ['A socket error (connection refused) ends the process of n2', 'save', 'send', AS_WRITTEN],
     ['state.json of n', 'save', 'save', WITH_CRASHES],
   ])('gets the advice "%s", whose command passes', async (advice, first, second, fields) => {
     place.write('go.mod', 'module shallow\n\ngo 1.21\n');

@@ -76,6 +76,10 @@ describe('a scenario that checks nothing', () => {
     'name: bare\nsummary: No check.\nnodes: 1\nprograms: ./server.js\nuntil: 1s\nstrict: true\n',
   );
 
+  it('passes once it accepts that', async () => {
+    expect((await place.run('fuzz bare.yaml --runs 2 --set notChecked.results=none'.split(' '))).status).toBe(0);
+  });
+
   it('gets no sign in a single run', async () => {
     const { status, stdout } = await place.run(['run', 'bare.yaml']);
     expect([status, stdout]).toEqual([0, expect.stringMatching(/^bare .*nothing was checked/)]);

@@ -134,9 +134,9 @@ describe.skipIf(lacksGo)('an ordinary Go program', () => {
     ['stream', 'is still waiting', 'ignores its client'],
     ['nil', 'a handler crashed', 'dereferences nil'],
     ['map', 'assignment to entry in nil map', 'writes to a nil map'],
-  ])('warns of an HTTP handler with the bug %s', async (BUG, text, comment) => {
-    const { warnings } = await run({ ...counter({ BUG }, '400ms'), until: '2s' });
-    expect(warnings.find(({ message }) => message.includes(text))?.stack?.[0]).toMatchObject(
+  ])('locates an HTTP handler with the bug %s', async (BUG, text, comment) => {
+    const { violations, warnings } = await run({ ...counter({ BUG }, '400ms'), until: '2s' });
+    expect([...violations, ...warnings].find(({ message }) => message.includes(text))?.stack?.[0]).toMatchObject(
       lineThat(comment, join(FOLDER, 'main.go')),
     );
   });

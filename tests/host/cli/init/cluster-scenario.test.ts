@@ -41,13 +41,13 @@ describe('a result', () => {
   };
 
   it.each([[['run']], [['run', '--seeds', '2']], [['fuzz', '--runs', '2']]])(
-    'of %j has no ✓ while a to-do is open',
+    'of %j lists an open to-do under its ✓',
     async (command) => {
       const folder = folderWith(files);
       const { stdout, status } = await place.run([...command, `${folder}/open.yaml`]);
-      expect(stdout).toMatch(/^! .*the scenario has a "to do"/);
+      expect(stdout).toMatch(/^✓[^]*to do: add nodes/);
       expect(status).toBe(0);
-      expect(await output(...command, `${folder}/done.yaml`)).toMatch(/^✓/);
+      expect(await output(...command, `${folder}/done.yaml`)).not.toContain('to do');
     },
   );
 
@@ -72,7 +72,7 @@ describe('the scenario of a failed start', () => {
   ])('%s is replaced', async (_, flags) => {
     const folder = folderWith(NEEDS_PORT);
     expect(await output('init', folder, ...flags)).toMatch(/^✗/);
-    expect(await output('init', folder, ...TWO_NODES)).toMatch(/^! all 2 nodes/);
+    expect(await output('init', folder, ...TWO_NODES)).toMatch(/^✓ all 2 nodes/);
     expect(readdirSync(`${folder}/splitbrain`)).toEqual(['client.mjs', 'scenario.yaml']);
     expect(parse(written(folder, 'scenario.yaml')).nodes).toEqual(['n1', 'n2']);
     // A scenario that has started stays.

@@ -47,7 +47,7 @@ describe('init', () => {
       swarm: { permanent: ['node1', 'node2', 'node3'] },
     });
     expect(Object.keys(scenario.notChecked)).toEqual(['results of requests']);
-    expect(stdout).toMatch(/^! all 3 nodes[^]*logs\.leader matches/);
+    expect(stdout).toMatch(/^✓ all 3 nodes[^]*logs\.leader matches/);
     writeFileSync(file, readFileSync(file, 'utf8').replace(/.*to do:.*\n/, ''));
     expect((await place.run(['init', folder])).stdout).toMatch(/^✓ all 3 nodes/);
     const walks = await place.run(['fuzz', file, '--runs', '3', '--set', 'swarm.strategies=walk', '--full']);
@@ -154,7 +154,7 @@ describe('init', () => {
       .replace(/^until: .*/m, 'until: 25s\nreplace: { wire: ../wire.cjs }')
       .replace(/^addresses:\n( .*\n)*/m, '');
     writeFileSync(file, edited);
-    expect(await again()).toMatch(/^! all 3 nodes[^]*logs\.leader matches/);
+    expect(await again()).toMatch(/^✓ all 3 nodes[^]*logs\.leader matches/);
     const scenario = parse(readFileSync(`${folder}/splitbrain/scenario-2.yaml`, 'utf8'));
     expect(scenario).toMatchObject({
       replace: { wire: '../wire.cjs' },
@@ -205,7 +205,7 @@ describe('init', () => {
       'peer.js': `require('http').createServer((_, response) => response.end()).listen(7600 + Number(process.argv[2]));
         setInterval(() => [7602, 7603].map((port) => fetch('http://localhost:' + port).catch(() => {})), 1000);`,
     });
-    expect(stdout).toMatch(/^! [^]*ports 7601, 7602, 7603[^]*--node/);
+    expect(stdout).toMatch(/^✓ [^]*ports 7601, 7602, 7603[^]*--node/);
     expect((await place.run(['run', file])).stdout).toMatch(/^[^✓][^]*the other nodes: to do/);
     await place.run(['init', folder, ...[1, 2, 3].flatMap((id) => ['--node', `node peer.js ${id}`])]);
     expect(parse(readFileSync(file, 'utf8')).nodes).toEqual(['n1', 'n2', 'n3']);

@@ -32,7 +32,7 @@ describe.skipIf(lacksGo)('a cluster in Go', { timeout: BUILD_MS }, () => {
   it('gets its addresses, its roles, its timers and a file above its module', async () => {
     const folder = folderWith(REPOSITORY);
     const file = `${folder}/splitbrain/scenario.yaml`;
-    expect(await output('init', folder, ...nodeFlags('-every 5s'))).toMatch(/^! all 3 nodes[^]*logs\.leader matches/);
+    expect(await output('init', folder, ...nodeFlags('-every 5s'))).toMatch(/^✓ all 3 nodes[^]*logs\.leader matches/);
     const scenario = parse(readFileSync(file, 'utf8'));
     expect(scenario).toMatchObject({
       programs: { n1: 'go run ../server -id 1 -every 5s' },
@@ -40,14 +40,14 @@ describe.skipIf(lacksGo)('a cluster in Go', { timeout: BUILD_MS }, () => {
       env: { SPLITBRAIN_SHOW_FILES: '../peers.txt' },
     });
     expect(scenario.agreedLeader.withinMs, 'two rounds of 5 s must fit').toBeGreaterThanOrEqual(10_000);
-    expect(await output('fuzz', file, '--runs', '8')).toMatch(/^! /);
+    expect(await output('fuzz', file, '--runs', '8')).toMatch(/^✓ [^]*to do/);
   });
 
   it('shows its bug, after a build that failed at first', async () => {
     const folder = folderWith({ ...REPOSITORY, 'server/typo.go': 'package main\nvar _ = missing' });
     expect(await output('init', folder, ...nodeFlags('-sticky'))).toMatch(/^✗[^]*undefined: missing/);
     writeFileSync(`${folder}/server/typo.go`, 'package main');
-    expect(await output('init', folder, ...nodeFlags('-sticky'))).toMatch(/^! all 3 nodes/);
+    expect(await output('init', folder, ...nodeFlags('-sticky'))).toMatch(/^✓ all 3 nodes/);
     const report = await output('fuzz', `${folder}/splitbrain/scenario.yaml`, '--runs', '200', '--no-shrink');
     expect(report).toMatch(/^✗[^]*no agreed leader/);
   });

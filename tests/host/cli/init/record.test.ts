@@ -342,7 +342,7 @@ it('gives no plain ✓ if sessions in memory make a route fail, and names the re
   );
   const { stdout, status } = await place.run(['init', '--record', 'node use.js']);
   expect(stdout.replace(/\s+/g, ' ')).toMatch(
-    /^! .* postOrders\. The likely cause is sessions in the server's memory.* Store them/,
+    /^the application .* postOrders\. The likely cause is sessions in the server's memory.* Store them/,
   );
   expect(status).toBe(0);
 });

@@ -39,10 +39,10 @@ test("a crash can interrupt a child's step", async () => {
   expect(printed(run)).toEqual([expect.stringContaining('interrupted between create a and write a')]);
 });
 
-test("a child's exception is a warning, and is named if the parent fails too", async () => {
+test("a child's exception fails the run, and is named if the parent fails too", async () => {
   const survived = await withChild("throw new Error('broken')");
   expect(survived.result.violations).toEqual([]);
-  expect(JSON.stringify(survived.warnings)).toContain('child.js threw Error: broken');
+  expect(JSON.stringify(survived.violations)).toContain('child.js threw Error: broken');
   const failed = await withChild("throw new Error('broken')", {}, "child.on('exit', (code) => process.exit(code))");
   expect(failed.result.violations[0]!.message).toMatch(/main\.js exited with status 1, after .*child\.js.*broken/);
 });
@@ -53,7 +53,7 @@ test('a child has its own random numbers and threads', async () => {
   expect(new Set(printed(run)).size).toBe(3);
 });
 
-test('a child can serve requests and expose state, and its hung handler is a warning', async () => {
+test('a child can serve requests and expose state, and its hung handler is located', async () => {
   const child = `splitbrain.expose(() => ({ role: 'child' }));
     splitbrain.serve({ read: () => new Promise(() => console.log('read')) })`;
   const roles = new Set<unknown>();
@@ -70,7 +70,7 @@ test('a child can serve requests and expose state, and its hung handler is a war
   });
   expect(printed(run)).toContain('read');
   expect(roles).toContain('child');
-  expect(JSON.stringify(run.warnings)).toContain('child.js');
+  expect(JSON.stringify(run.violations)).toContain('child.js');
 });
 
 test('a synchronous child that waits for the network is refused', async () => {

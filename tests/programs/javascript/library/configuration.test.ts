@@ -50,12 +50,12 @@ test('feeds the rules for configurations', async () => {
   expect(violations).toMatchObject([{ property: 'Configuration Matching' }]);
 });
 
-test("warns of a client's unanswered request, but not of the operator's", async () => {
+test("fails for a client's unanswered request, but not of the operator's", async () => {
   const membership = { remove: { request: 'ignore', args: { server: '$node' } } };
   expect((await runExposing('() => ({ voters })', { membership, faults: [REMOVAL] })).warnings).toEqual([]);
   const script = [{ at: '1s', client: 'c1', request: 'ignore', args: {} }] as const;
-  const { warnings } = await runExposing('() => ({ voters })', { membership, script });
-  expect(warnings.map(({ kind }) => kind)).toContain('hang');
+  const { violations } = await runExposing('() => ({ voters })', { membership, script });
+  expect(violations).toMatchObject([{ property: 'strict/hang' }]);
 });
 
 test.each([

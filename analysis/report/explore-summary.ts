@@ -109,7 +109,7 @@ export function exploreReport(facts: Omit<ExploreReport, 'verdict' | 'summary'>)
   const isProved = stopped === 'exhausted' && hasChecked(facts) && facts.obstacles.length === 0;
   const summary = summaryOf(facts);
   if (isViolated) return { ...facts, verdict: 'violation', summary };
-  const whyUndecided = isProved ? openPointOf(facts) : undefined;
+  const whyUndecided = isProved || facts.from?.violates !== undefined ? openPointOf(facts) : undefined;
   const verdict = isProved && whyUndecided === undefined ? 'ok' : 'undecided';
   return { ...facts, verdict, ...(whyUndecided !== undefined && { whyUndecided }), summary };
 }

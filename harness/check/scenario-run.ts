@@ -206,11 +206,6 @@ export interface RunEvidence extends Omit<ScenarioRun, 'verdict' | 'expected'> {
 /** A run whose checks are done, but whose operations have not been accounted for. */
 export type JudgedRun = Omit<RunEvidence, 'warnings'>;
 
-/** True if every check of a run has come to a result, and found nothing. */
-export function hasPassedChecks({ violations, undecided }: JudgedRun): boolean {
-  return violations.length === 0 && undecided === null;
-}
-
 export function violates({ violations }: Pick<ScenarioRun, 'violations'>, property: string): boolean {
   return violations.some((violation) => violation.property === property);
 }

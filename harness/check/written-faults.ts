@@ -77,13 +77,18 @@ export function whyIdle({ fault, came, stage, missing, roles }: IdleFault, resul
     const names = [...result.marks.keys()];
     return `the mark "${when.mark}" never occurred (marks in this run: ${names.join(', ') || 'none'})${didYouMean(when.mark, names)}`;
   }
-  if (missing.length > 0) {
+  if (missing.length > 0 && mayLackRole(fault, stage)) {
     const nobody = `no node had the role ${missing.map((role) => `"${role}"`).join(' or ')} at that time`;
     return `${nobody} (roles present: ${roles.join(', ') || 'none'})`;
   }
   return stage === 'nobody'
     ? whySkipped(fault)
     : `its trigger event occurred ${came ?? 0} times, but never matched the other conditions in "when"`;
+}
+
+/** The missing roles are those of all faults. One that is still waiting has looked only for the nodes of its trigger. */
+function mayLackRole({ when }: Fault, stage: IdleFault['stage']): boolean {
+  return stage === 'nobody' || (when?.node ?? when?.peer) !== undefined;
 }
 
 /** Explains why a fault that was due found nothing to act on. */

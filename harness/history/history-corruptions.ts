@@ -99,13 +99,17 @@ export function* withSwappedReplies(history: History): Iterable<History> {
   }
 }
 
-/** Alters the last reply to each request. This serves a user's check, which may accept every other corruption by design. */
+/**
+ * Alters the last replies to each request, with various arguments. This serves a user's check, which may accept every
+ * other corruption by design, and may concern only some arguments.
+ */
 export function* withInventedReply(history: History): Iterable<History> {
   const answered = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
   for (const alike of groupBy(answered, ({ f }) => f).values()) {
-    const last = alike.at(-1)!;
-    for (const reply of [withOneUnitMore(last.output!), -1, last.output === null ? 'invented' : null])
-      yield withReply(history, last, reply);
+    const byInput = groupBy(alike.toReversed(), ({ input }) => canonical(input));
+    for (const last of [...byInput.values()].slice(0, TRIES_MAX).map(([one]) => one!))
+      for (const reply of [withOneUnitMore(last.output!), -1, last.output === null ? 'invented' : null])
+        yield withReply(history, last, reply);
   }
 }
 

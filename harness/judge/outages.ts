@@ -44,10 +44,13 @@ function isLossUnclear({ scenario, run, profile }: ExcuseFacts): boolean {
   return hasSeveralDuties || lostNodesOf(run).some((node) => unclear.includes(node));
 }
 
-/** Clients may be tied to some of the nodes, and a final check may need a scripted request that went to a lost one. */
+/**
+ * Clients may be tied to some of the nodes. A final check may need a scripted request that went to a lost one, or may
+ * have a deadline while the written faults take further nodes away.
+ */
 function mayNeedParticularNode(scenario: Scenario, { violations }: ScenarioRun): boolean {
-  const { script = [], clients } = scenario;
-  if (script.length > 0 && violations.some(({ kind }) => kind !== 'service')) return true;
+  const { script = [], faults = [], clients } = scenario;
+  if (script.length + faults.length > 0 && violations.some(({ kind }) => kind !== 'service')) return true;
   if (typeof clients?.target !== 'object') return false;
   const targets = namedBy(scenario, clients.target.nodes);
   return nodesOf(scenario).some((node) => targets?.has(node) !== true);

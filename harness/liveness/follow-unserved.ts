@@ -1,10 +1,11 @@
 import type { Aftermath, Continuation, Steering } from '../../engine/control/aftermath.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Repetitions } from '../run/repetitions.js';
-import { hasPassedChecks, type JudgedRun } from '../check/scenario-run.js';
+import type { JudgedRun } from '../check/scenario-run.js';
 import { allowsPartialOutage, lastingFaultsOf } from './lasting-faults.js';
 import { LivenessJudge } from './liveness-judge.js';
 import type { UnservedSubject } from './unserved-subject.js';
+import { hasPassedChecks } from './has-passed-checks.js';
 
 /** Even a brief continuation has this many events, so that it outlasts a lease in a system that is nearly idle. */
 const BRIEF_EVENTS_MIN = 2_000;

@@ -12,7 +12,7 @@ import {
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Watch } from '../check/watch.js';
 import type { Scenario } from '../schema/scenario.js';
-import { violationInStep } from './unrepeated.js';
+import { violationInStep } from '../verdict/unrepeated.js';
 
 type Examine<T> = (aftermath: Aftermath) => T;
 type Services = Pick<HostServices, 'locatedWaits'>;

@@ -5,7 +5,7 @@ import { withSettings, type Settings } from '../schema/settings.js';
 import { PilotRun, type SkipLimits, type SkipOptions } from './pilot-run.js';
 import { changesOf, startOf } from './plan-changes.js';
 import { TimeScale } from './time-scale.js';
-import { violationInStep } from '../run/unrepeated.js';
+import { violationInStep } from '../verdict/unrepeated.js';
 
 /** A scenario whose steady periods have been cut out, for one seed. */
 export interface ShortenedScenario {

@@ -1,7 +1,8 @@
-import type { Violation } from '../../engine/index.js';
+import type { RecordedViolation, Violation } from '../../engine/index.js';
 import { isElectionRule } from '../../engine/programs/election-rules.js';
 import { optional } from '../check/coverage.js';
 import type { RunEvidence, RunOptions, ScenarioRun } from '../check/scenario-run.js';
+import { unrepeated } from './unrepeated.js';
 import { asViolation, DEFECTS, forbids, WARNING_KINDS, type Warning } from '../wording/warning.js';
 
 /** The options of a run that bear on its verdict. The scenario adds `strict` and `expects`. */
@@ -26,6 +27,11 @@ export function decide(collected: RunEvidence, policy: Policy = {}): ScenarioRun
 /** Decides a run again, after a repetition has shown a further violation. That one names the failure. */
 export function failedWith(run: RunEvidence, violation: Violation): ScenarioRun {
   return decide({ ...run, violations: [violation, ...run.violations] });
+}
+
+/** Fails a run that has no violation, if another execution of the same run had one. */
+export function keepingViolation(run: ScenarioRun, seen: RecordedViolation | undefined): ScenarioRun {
+  return seen === undefined || run.violations.length > 0 ? run : failedWith(run, unrepeated(seen));
 }
 
 /** One step can break several invariants, and one history several rules of its check. */

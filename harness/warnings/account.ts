@@ -15,7 +15,6 @@ import { patienceOf } from '../liveness/recovery-period.js';
 import { causeOfStall } from '../liveness/stalls.js';
 import { beforeFinalReads } from '../description/final-reads.js';
 import {
-  hasPassedChecks,
   type ContinuationShortcuts,
   type JudgedRun,
   type RunOptions,
@@ -30,6 +29,7 @@ import { assertionCoverage, programFailures } from './program-failures.js';
 import { roughly } from '../wording/warning-text.js';
 import { DEFECTS, WARNING_KINDS, type Warning } from '../wording/warning.js';
 import { stuckRuleOf, findDefects } from './defects.js';
+import { hasPassedChecks } from '../liveness/has-passed-checks.js';
 
 const WARNINGS_MAX = 50;
 

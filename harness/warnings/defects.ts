@@ -18,6 +18,8 @@ import { beforeFinalReads } from '../description/final-reads.js';
 const ENDLESS: readonly (WarningKind | undefined)[] = ['stall', 'hang', 'chatter'];
 /** A lossy network can defeat a few attempts in a row, but not this many. */
 const VAIN_ATTEMPTS_MIN = 20;
+/** Matches the simulator's own timeout, and that of a client program, such as `AbortSignal.timeout`. */
+const GAVE_UP = /time[d ]*out/i;
 /** With this many changes between the nodes that answer, serving is no duty of a single leader. */
 const ALTERNATIONS_MIN = 4;
 
@@ -48,8 +50,12 @@ export function findDefects(
 /** Only `progress` claims service within the clients' timeout, or under a lasting fault that the scenario has written. */
 function isNeverServed({ answer, stall }: SubjectResult, run: JudgedRun): boolean {
   if (answer !== 'stuck' && answer !== 'blocking') return false;
-  if (answer === 'stuck' && run.scenario.progress !== undefined) return true;
+  if (answer === 'stuck' && hasJudgedProgress(run)) return true;
   return !(stall.request !== undefined && answersTooLate(run)) && !isExplainedByFault(run);
+}
+
+function hasJudgedProgress({ scenario, progress }: JudgedRun): boolean {
+  return scenario.progress !== undefined && !(progress !== null && 'unjudged' in progress);
 }
 
 /** True if the nodes still reply, but only after the clients have given up. */
@@ -59,9 +65,10 @@ function answersTooLate({ result }: JudgedRun): boolean {
 }
 
 /** The fuzzer's permanent outages are left to its judge, which knows whether the scenario claims them. */
-function isExplainedByFault({ scenario, result }: JudgedRun): boolean {
+function isExplainedByFault(run: JudgedRun): boolean {
+  const { scenario, result } = run;
   const lasting = lastingFaultsOf(result);
-  if (scenario.progress !== undefined || lasting.length === 0) return false;
+  if (hasJudgedProgress(run) || lasting.length === 0) return false;
   if (lasting.some(({ fault }) => fault.do !== 'crash')) return true;
   return scenario.plan === undefined && descriptionOf(scenario).timeline.hasLastingFault;
 }
@@ -94,7 +101,7 @@ function unansweredRequest({ kind, node }: Warning, findings: Findings): string 
   const overdue = outstanding.overdue(trouble).find((operation) => operation.node === node);
   if (overdue !== undefined) return overdue.request;
   const calls = outstanding.waits(trouble).filter((wait) => wait.node === node && wait.isRequest === true);
-  const timedOut = trouble.unknown.filter(({ error }) => error === TIMED_OUT);
+  const timedOut = trouble.unknown.filter(({ error }) => GAVE_UP.test(error));
   const unanswered = [...timedOut, ...trouble.open.map((operation) => ({ ...operation, endedAt: Infinity }))];
   return unanswered.find(
     ({ request, startedAt, endedAt }) =>
@@ -106,7 +113,9 @@ function unansweredRequest({ kind, node }: Warning, findings: Findings): string 
 function isForGood(silence: PartySilence, { run, trouble, probes }: Findings): boolean {
   const { request, party, attempts } = silence;
   const last = trouble.unknown.findLast((one) => one.request === request && [one.node, one.client].includes(party));
-  if (last?.error !== TIMED_OUT || answersTooLate(run)) return false;
+  // An operation that succeeds at another node leaves no unknown outcome.
+  const isRetried = Boolean(run.scenario.clients?.retry) && (last?.endedAt ?? -1) < silence.since;
+  if (!(isRetried || last?.error === TIMED_OUT) || answersTooLate(run)) return false;
   return probes.servedAt.has(request) ? isDeadNode(silence, run) : attempts >= VAIN_ATTEMPTS_MIN;
 }
 

@@ -232,7 +232,7 @@ export const scenarios = scenariosOf(bully, [
     ],
     // Partitions continue until 400 ms before the end, so the nodes are not required to settle.
     properties: [marksOnce('a coordinator is elected', 'became-coordinator', '350ms')],
-    swarm: { families: ['crash', 'partition', 'link'], late: true, requests: [{ request: 'elect' }] },
+    swarm: { families: ['crash', 'partition', 'link'], late: true, permanent: false, requests: [{ request: 'elect' }] },
   },
   bullyComplexity,
   bullyIntro,

@@ -14,7 +14,8 @@ const storm = {
     { do: 'pause', target: { random: 1 }, at: '1s', for: '600ms', times: 3, every: '2100ms' },
     { do: 'partition', shape: { isolate: { random: 1 } }, at: '1500ms', for: '500ms', times: 3, every: '2500ms' },
   ],
-  swarm: { families: ['crash', 'pause', 'partition', 'link', 'clock'], late: true },
+  // Neither the cache nor the store has a replica.
+  swarm: { families: ['crash', 'pause', 'partition', 'link', 'clock'], late: true, permanent: false },
   // The last fault ends at 7.09 s. The time allowed for the `progress` check must fit between then and the end of the
   // run.
   progress: '2500ms',

@@ -162,6 +162,7 @@ export const stormyReplies: ScenarioDefinition = {
       { request: 'begin', args: { no: ['$node'] } },
     ],
   },
+  notChecked: { 'fault 3': 'an aborted transaction is short, so a run may have fewer than nine takeovers' },
   check: eachReply('a No vote aborts', ['begin'], ({ args, output }) =>
     args.no !== undefined && output !== 'abort' ? `although ${args.no} voted No` : null,
   ),

@@ -136,5 +136,5 @@ export const stormyFastReads: ScenarioInput = {
     replicasRecover,
     { name: 'leases serve reads', property: 'eventually', holds: { mark: 'fast-read' }, within: '2500ms' },
   ],
-  swarm: { families: ['crash', 'pause', 'partition', 'link', 'membership'], late: true },
+  swarm: { families: ['crash', 'pause', 'partition', 'link', 'membership'], late: true, permanent: false },
 };

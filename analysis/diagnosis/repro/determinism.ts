@@ -1,6 +1,6 @@
 import type { Violation } from '../../../engine/index.js';
 import type { ScenarioRun } from '../../../harness/index.js';
-import { DETERMINISM } from '../../../harness/run/unrepeated.js';
+import { DETERMINISM } from '../../../harness/verdict/unrepeated.js';
 import { failedWith } from '../../../harness/verdict/decide.js';
 
 export { DETERMINISM };

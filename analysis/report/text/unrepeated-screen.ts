@@ -1,5 +1,5 @@
 import { definedFields } from '../../../base/maps.js';
-import { DETERMINISM, unrepeated } from '../../../harness/run/unrepeated.js';
+import { DETERMINISM, unrepeated } from '../../../harness/verdict/unrepeated.js';
 import type { RunReport } from '../json/reports.js';
 import { runawayScreen } from './runaway-screen.js';
 import type { Terminal } from './terminal.js';

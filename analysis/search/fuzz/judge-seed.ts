@@ -2,10 +2,10 @@ import { comparedModes } from '../../diagnosis/repro/determinism.js';
 import type { ScenarioRun } from '../../../harness/index.js';
 import type { Attempt } from '../../../harness/judge/judge-plan.js';
 import { violates } from '../../../harness/check/scenario-run.js';
-import { keepingViolation, unrepeated } from '../../../harness/run/unrepeated.js';
+import { unrepeated } from '../../../harness/verdict/unrepeated.js';
 import { atFullLength, type SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
 import type { Conclusion, SeenViolation } from '../strategies/strategy.js';
-import { failedWith } from '../../../harness/verdict/decide.js';
+import { failedWith, keepingViolation } from '../../../harness/verdict/decide.js';
 
 /** The runs that a seed has made, and the means to make more. */
 export interface SeedEvidence {

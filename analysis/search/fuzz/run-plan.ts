@@ -8,14 +8,15 @@ import type { Attempt } from '../../../harness/judge/judge-plan.js';
 import { hasSafetyTrial } from '../../../harness/judge/storage-trials.js';
 import { hasEndedTooEarly } from '../../../harness/liveness/early-end.js';
 import { PURPOSE } from '../../../harness/run/purpose.js';
-import { violates, hasPassedChecks, type JudgedRun } from '../../../harness/check/scenario-run.js';
-import { violationInStep } from '../../../harness/run/unrepeated.js';
+import { violates, type JudgedRun } from '../../../harness/check/scenario-run.js';
+import { violationInStep } from '../../../harness/verdict/unrepeated.js';
 import { atFullLength, type SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
 import type { AttemptOptions, SeenViolation } from '../strategies/strategy.js';
 import { isSampledForCorruptions } from './check-tally.js';
 import { isSameRun, runOfHang, type HungRun } from './hung-runs.js';
 import type { LastingSymptoms } from './symptom-samples.js';
 import { stuckRuleOf } from '../../../harness/warnings/defects.js';
+import { hasPassedChecks } from '../../../harness/liveness/has-passed-checks.js';
 
 export interface PlanOptions extends Pick<RunOptions, 'seed' | 'bug' | 'host'>, AttemptOptions {
   readonly executionMode: ExecutionMode;

@@ -5,7 +5,7 @@ import { runScenario, type Scenario, type ScenarioRun } from '../../../harness/i
 import { PROBE_SEED } from '../../../harness/judge/sole-server.js';
 import { PURPOSE } from '../../../harness/run/purpose.js';
 import { violates } from '../../../harness/check/scenario-run.js';
-import { violationInStep } from '../../../harness/run/unrepeated.js';
+import { violationInStep } from '../../../harness/verdict/unrepeated.js';
 import { horizonOf } from '../strategies/probes/aimed-plan.js';
 import { lengthFor } from '../../../harness/swarm/plan-frame.js';
 import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';

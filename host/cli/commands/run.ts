@@ -297,16 +297,13 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   const doubts = reach && !isInterrupted ? await tryInvariants({ ...job, runs: 1, plainSeed: seeds[0] }, task) : [];
   const { checked, notChecked, ...doubted } = withDoubts(listed, doubts);
   const warnings = outcomes.flatMap((outcome) => outcome.warnings ?? []);
-  const unfinished = undecided > 0 || isInterrupted ? 'some runs have no verdict' : undefined;
-  const whyUndecided = unfinished ?? openPoint({ checked, notChecked, warnings, ...doubted }, 'run');
-  const ofPassed =
-    whyUndecided === undefined ? { verdict: 'ok' as const } : { verdict: 'undecided' as const, whyUndecided };
+  const open = openPoint({ checked, notChecked, warnings, ...doubted }, 'run');
 
   const report: SeedsReport = {
     kind: 'seeds',
     scenario: target,
     ...(bug === undefined ? {} : { bug }),
-    ...(failures.length > 0 ? { verdict: 'violation' } : ofPassed),
+    ...seedsVerdict({ failures, undecided, isInterrupted }, open),
     runs: outcomes.length,
     failures: failures.map(publicOutcome),
     undecided,
@@ -372,4 +369,14 @@ function seedsScreen(report: SeedsReport, flags: RunFlags, { terminal }: Command
 function gapLines(report: SeedsReport, { full }: RunFlags, terminal: Terminal): string[] {
   const isFull = full === true || report.undecided > 0;
   return isFull ? uncheckedLines(report.notChecked ?? [], terminal) : mainUncheckedLines(report, 'run', terminal);
+}
+
+/** @param open the reason why runs that have all passed are still undecided, if there is one */
+function seedsVerdict(
+  runs: { readonly failures: readonly unknown[]; readonly undecided: number; readonly isInterrupted: boolean },
+  open: string | undefined,
+): Pick<SeedsReport, 'verdict' | 'whyUndecided'> {
+  if (runs.failures.length > 0) return { verdict: 'violation' };
+  const whyUndecided = runs.undecided > 0 || runs.isInterrupted ? 'some runs have no verdict' : open;
+  return whyUndecided === undefined ? { verdict: 'ok' } : { verdict: 'undecided', whyUndecided };
 }

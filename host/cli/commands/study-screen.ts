@@ -40,6 +40,7 @@ import { fittedTable } from '../../../analysis/report/text/table.js';
 import type { Terminal } from '../../../analysis/report/text/terminal.js';
 import { thresholdText } from '../../../analysis/report/text/threshold-text.js';
 import { traceLines } from '../../../analysis/report/text/trace-lines.js';
+import { hasFailed } from '../../tasks/study/has-failed.js';
 
 const UNSPLIT_COLUMNS_MAX = 6;
 const TABLE_INDENT = 4;
@@ -55,7 +56,8 @@ export function studyScreen(result: StudyResult, terminal: Terminal, isFull = fa
   const columns = answerColumns(metrics, rows, terminal);
   const shownWarnings = isFull ? warnings : warnings.filter((warning) => concernsAnswer(warning, columns));
   const answers = [answerText(columns, rows), experimentsText(experiments)].filter((text) => text !== undefined);
-  const headline = `${result.name}${note === '' ? '' : ', at the highest load'}: ${answers.join('; ') || 'no estimate'}`;
+  const sign = hasFailed(result) ? '✗ ' : '';
+  const headline = `${sign}${result.name}${note === '' ? '' : ', at the highest load'}: ${answers.join('; ') || 'no estimate'}`;
   const described = trace === undefined ? [] : traceLines(legibleReport(trace), isFull);
   const omitted = warnings.length - shownWarnings.length;
   const legend = [
@@ -178,7 +180,7 @@ function allTables({ metrics, scenarios }: StudyResult, terminal: Terminal): str
 /** A command stays on one line, so that it can be copied. */
 function warningLines(warning: StudyWarning, terminal: Terminal): string[] {
   const command = 'reproduce' in warning ? [`    ${warning.reproduce}`] : [];
-  return [...flowed('warning', warning.message, terminal), ...command];
+  return [...flowed('isUnexpected' in warning ? 'violation' : 'warning', warning.message, terminal), ...command];
 }
 
 function tableLines({ title, columns, rows, legend }: StudyTable, terminal: Terminal): string[] {

@@ -4,6 +4,7 @@ import type { StudyResult } from '../../tasks/study/run-study.js';
 import { taskOptions, withPool, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { POOL_HELP, workersOption } from '../options.js';
+import { hasFailed } from '../../tasks/study/has-failed.js';
 
 interface StudyFlags {
   readonly out?: string;
@@ -70,11 +71,10 @@ Example, published.yaml:
     });
 }
 
-function statusOf({ interrupted, experiments, failures, warnings }: StudyResult): ExitCode {
-  if (interrupted) return EXIT.interrupted;
-  if (warnings.some((warning) => 'isUnexpected' in warning)) return EXIT.violation;
-  const causes = new Set(failures.map(({ cause }) => cause));
-  if (causes.has('runaway') || experiments.some(({ rows }) => rows.some(({ holds }) => !holds))) return EXIT.violation;
+function statusOf(result: StudyResult): ExitCode {
+  if (result.interrupted) return EXIT.interrupted;
+  if (hasFailed(result)) return EXIT.violation;
+  const causes = new Set(result.failures.map(({ cause }) => cause));
   if (causes.has('internal')) return EXIT.internal;
   return causes.size > 0 ? EXIT.usage : EXIT.ok;
 }

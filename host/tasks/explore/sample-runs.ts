@@ -8,7 +8,7 @@ import { campaignKey } from '../campaign/campaign-key.js';
 import { SeedRunner } from '../campaign/seed-runner.js';
 import type { Task } from '../task.js';
 import { withTimeLimit } from '../deadline.js';
-import { DETERMINISM } from '../../../harness/run/unrepeated.js';
+import { DETERMINISM } from '../../../harness/verdict/unrepeated.js';
 import type { ModelDiagnostics, ModelSource } from './load-model.js';
 
 /** The limits on the samples of one exploration. */

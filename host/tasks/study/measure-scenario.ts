@@ -26,7 +26,7 @@ import { measureParts } from './part-metrics.js';
 import { RunMeters } from './run-meters.js';
 import { plannedEnd } from './service-metrics.js';
 import { TrafficMeter } from './traffic/traffic-meter.js';
-import { keepingViolation } from '../../../harness/run/unrepeated.js';
+import { keepingViolation } from '../../../harness/verdict/decide.js';
 
 export interface MeasureOptions {
   readonly seed: string;

@@ -2,7 +2,7 @@ import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import type { ScenarioRun } from '../../../harness/index.js';
 import { isCode } from '../../input/loading/load.js';
 import type { Violation } from '../../../engine/index.js';
-import { keepingViolation } from '../../../harness/run/unrepeated.js';
+import { keepingViolation } from '../../../harness/verdict/decide.js';
 
 /**
  * Compares a run in recorded mode with the same run in direct mode, so that an option such as `--html` never changes

@@ -38,7 +38,7 @@ import { writeHistoryFile } from '../../input/files/history-file.js';
 import { pageHtml, verdictProgram } from '../../input/files/page-html.js';
 import type { RunOutputs } from '../pool/jobs.js';
 import { nemesisOf, withNemesis } from './nemesis.js';
-import { violationInStep } from '../../../harness/run/unrepeated.js';
+import { violationInStep } from '../../../harness/verdict/unrepeated.js';
 
 /**
  * The maximum number of events in the visualizer. Each event adds about 35 bytes to the page, and at this limit a

@@ -39,7 +39,7 @@ describe('the shrunk repro of a planted bug', () => {
     ['raft/stormy', 'skips-log-check', 1],
     ['paxos/generic', 'forgets-promise', 49],
     ['quorum/stormy-small', 'hashes-keys-only', 17],
-    ['bully/stormy-quorum', 'forgets-next-check', 224],
+    ['bully/stormy-quorum', 'forgets-next-check', 86],
   ])('in %s fails after longer timeouts, and passes without %s', async (name, bug, firstSeed) => {
     const scenario = named(name);
     const repro = await shrunkRepro(scenario, bug, firstSeed);
@@ -167,8 +167,9 @@ describe('expectFixed', () => {
   });
 
   it('passes without the bug, but not after a short search', async () => {
-    await expectFixed(scenario, run, { runs: 41 });
-    await expect(expectFixed(scenario, run, { runs: 5 })).rejects.toThrow(/^\? .*too little to confirm a fix/);
+    const stormy = named('raft/stormy');
+    await expectFixed(stormy, run, { runs: 61 });
+    await expect(expectFixed(stormy, run, { runs: 5 })).rejects.toThrow(/^\? .*too little to confirm a fix/);
   });
 
   it('is called by an exported test, with the default budget', () => {

@@ -160,6 +160,7 @@ describe('a saved seed', () => {
       until: '3s',
       clocks: true,
       swarm: { strategies: 'outlast', families },
+      notChecked: { results: 'the handler throws if it starts late' },
       protocol: defineProtocol({
         name: 'sleeper',
         onStart(node) {

@@ -44,7 +44,8 @@ it.each([...ON_NODES.map((action) => [action, { target: pair }]), ...ON_NETWORK.
     for (const event of events) {
       expect((event.body as unknown as FaultNote).action).toStrictEqual(action);
       expect(faultNoteOf(event)).toStrictEqual(event.body);
-      expect(faultNoteOf(withSentenceOnly(event))).toStrictEqual(event.body);
+      const withoutDistributions = JSON.parse(JSON.stringify(event.body).replaceAll(JSON.stringify(instant), '{}'));
+      expect(faultNoteOf(withSentenceOnly(event))).toStrictEqual(withoutDistributions);
     }
   },
 );

@@ -10,6 +10,7 @@ import {
 } from '../../../analysis/search/fuzz/check-tally.js';
 import { fuzzSeed } from '../../../analysis/search/index.js';
 import { storeScenario, type Sent } from '../small-store.js';
+import { named } from '../../scenarios/catalogue-runs.js';
 
 const LOST = 'a lost update would go unnoticed, because';
 const linearizable = (model: string): object => ({ consistency: 'linearizable', model });
@@ -283,4 +284,8 @@ describe('a campaign', () => {
       isRequired: true,
     });
   });
+});
+
+it('a function of the history may concern only the requests with certain arguments', () => {
+  expectProven(named('three-phase-commit/stormy-replies'));
 });

@@ -8,7 +8,7 @@ import { readRepro, runRepro, tryRepro, writtenOut } from '../../../analysis/dia
 import { reproText } from '../../../analysis/diagnosis/repro/repro-text.js';
 import { reproOf } from '../../../analysis/diagnosis/repro/repro.js';
 import { defineProtocol, invariant, ms, seconds } from '../../../engine/index.js';
-import { withSettings } from '../../../harness/index.js';
+import { withSettings, defineScenario } from '../../../harness/index.js';
 import { executeSeeds } from '../../../host/workers/jobs/seeds-job.js';
 import { tryVariation } from '../../../analysis/search/fixes/try-variation.js';
 import { fuzzSeed } from '../../../analysis/search/fuzz/fuzz-seed.js';
@@ -224,4 +224,11 @@ describe('all commands agree', () => {
     expect(repro.plan.faults).toMatchObject([{ do: 'crash', for: expect.any(Number) }]);
     expect(runRepro(soleServer(), repro).verdict).toBe('ok');
   });
+});
+
+it('asks about an outage that leaves no majority while the written faults last', () => {
+  const { input, protocol } = scenarioNamed('bully/stormy-quorum');
+  const unclaimed = defineScenario({ ...input, protocol, swarm: { ...input.swarm, permanent: undefined } });
+  const { verdict, warnings } = fuzzSeed(unclaimed, '261', { settings: {} });
+  expect([verdict, warnings]).toMatchObject(['ok', [{ isQuestion: true }]]);
 });

@@ -89,10 +89,10 @@ describe('Ctrl-C', () => {
 
   it('ends a scenario file that never finishes loading', async () => {
     const file = place.write('loading.ts', toyScenario({ outside: `console.error('endless'); for (;;);` }));
-    expect(await interrupted(`fuzz ${file}`, 0)).toEqual({
+    expect(await interrupted(`fuzz ${file} --workers 1`, 0)).toEqual({
       status: 130,
-      stdout: '',
-      stderr: 'endless\nsplitbrain: interrupted before there was a result\n',
+      stdout: expect.stringMatching(/^\? loading.ts +0 runs .*interrupted/),
+      stderr: 'endless\n',
     });
     // The main thread loads the file to look for its planted bug, so the signal itself ends the process.
     expect(await interrupted(`run ${file} --bug none`, 0)).toMatchObject({ status: null, stdout: '' });

@@ -47,6 +47,7 @@ it('replay excuses clients that spent the limit on an exempt request which was s
      onTimer: { wake: (node, ref) => node.reply(ref, 1) }`,
     {
       allowStuck: [{ request: 'next' }],
+      swarm: { strategies: 'as-written' },
       script: [{ at: 0, client: 'c1', request: 'next' }],
       clients: { count: 1, timeout: '2s', start: '1300ms', operations: [{ request: 'ask' }] },
     },

@@ -111,9 +111,9 @@ describe('a safety check that only runs can test', () => {
     const flags =
       '--memory 64MB --time 1h --set properties=[{"name":"steady","property":"always","holds":{"not":{"event":"crash"}}}]';
     expect((await explored(`${file} ${flags} --set swarm={}`, 1)).counterexample).toMatchObject({ property: 'steady' });
-    expect(
-      (await explored(`${file} ${flags} --set swarm.strategies=as-written`, 3)).samples!.otherViolations,
-    ).toMatchObject([{ property: 'steady' }]);
+    const ownFaults = '--set faults=[{"do":"pause","target":"n1","at":"1ms","for":"1ms"}] --out own-faults';
+    const { samples } = await explored(`${file} ${flags} ${ownFaults}`, 3);
+    expect(samples!.otherViolations).toMatchObject([{ property: 'steady' }]);
   });
 
   it('leaves a search from a failing repro undecided', async () => {
@@ -129,13 +129,13 @@ describe('a safety check that only runs can test', () => {
 });
 
 it('gives no ✓ to a search that stops short of the failure of its repro', async () => {
-  const search = 'explore --from .splitbrain/last-run.json --at 3 --bound faults=0 --bound requests=2'.split(' ');
+  const search = 'explore --from .splitbrain/last-run.json --at 3 --bound faults=0 --bound requests=1'.split(' ');
   await place.run(['run', writeRelayYaml(place, 'relay.yaml'), '--set', 'options.cache=true']);
   const { status, stdout } = await place.run(search);
   expect([status, stdout]).toEqual([3, expect.stringMatching(/^\? .*the repro itself violates linearizable/)]);
   const repro = readFileSync(place.path('.splitbrain/last-run.json'), 'utf8');
   place.write('.splitbrain/last-run.json', repro.replace('"true"', '"false"'));
-  expect((await place.run(search)).stdout).toMatch(/^✓/);
+  expect((await place.run(search)).stdout).toMatch(/^\? .*undecided\n[^]*nothing\s+to\s+check/);
 });
 
 describe('splitbrain explore', () => {

@@ -143,7 +143,7 @@ describe('real outputs', () => {
   });
   it('run: many seeds with a check that none performs', async () => {
     const argv = ['run', 'raft/intro', '--set', 'history=measured', '--set', 'progress=1s', '--seeds', '2'];
-    expect((await output('run', argv, 0)).notChecked).toContainEqual(expect.objectContaining({ check: 'progress' }));
+    expect((await output('run', argv, 3)).notChecked).toContainEqual(expect.objectContaining({ check: 'progress' }));
   });
   it('run: a handler that never returns', async () => {
     const env = { SPLITBRAIN_HANG_MS: '1000' };

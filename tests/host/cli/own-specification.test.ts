@@ -99,7 +99,7 @@ describe('a log of failures', () => {
     };
     place.write('log.csv', LOG);
     const study = place.write('shop/study.yaml', JSON.stringify({ name: 'shop', ...fields }));
-    expect(await expectStatus(1, 'study', study, '--out', 'results')).toMatch(/violations\n.* 2 of 2\n/);
+    expect(await expectStatus(1, 'study', study, '--out', 'results')).toMatch(/^✗ [^]*violations\n.* 2 of 2\n/);
   });
 });
 

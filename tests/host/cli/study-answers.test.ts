@@ -78,8 +78,10 @@ it('the quorum is counted by key, and as observed if the protocol declares none'
   place.write('silent.ts', abdWith('{}'));
   place.write('wrong.ts', abdWith("{ quorum: 'majority', replicas: () => ['n9'] }"));
   const trace = 'trace: { file: t.csv, nodes: [a, b, c, d, e] }\nseeds: 2';
+  // A sloppy quorum has stale reads, so the status is 1.
   const result = await place.study(
     `${trace}\nprotocols: [quorum, { name: sloppy, protocol: quorum, options: { sloppy: true } }, silent.ts]`,
+    1,
   );
   const [strict, sloppy, silent] = meansOf(result);
   // Seven of the ten sets of three have no quorum for half of the time. The ring does not give them equal shares.

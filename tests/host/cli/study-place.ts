@@ -8,10 +8,10 @@ export type StudyJson = z.infer<typeof studyShape>;
 
 /** A folder in which each study is `x.yaml`. */
 export class StudyPlace extends Workplace {
-  async study(keys: string): Promise<StudyJson> {
+  async study(keys: string, expectedStatus = 0): Promise<StudyJson> {
     this.write('x.yaml', `name: x\n${keys}`);
     const { stdout, stderr, status } = await this.run(['study', 'x.yaml', '--json']);
-    expect(status, stderr).toBe(0);
+    expect(status, stderr).toBe(expectedStatus);
     return studyShape.parse(JSON.parse(stdout));
   }
 

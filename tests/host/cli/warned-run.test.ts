@@ -2,12 +2,15 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { toyScenario, Workplace, type Done } from './workplace.js';
 
+/** One request of each node gets no answer, which is only a warning because the later ones do. */
 function placeWithIgnoredRequest(): Workplace {
   const place = new Workplace();
   onTestFinished(() => place.remove());
-  const world = "clients: { count: 2, timeout: '50ms', operations: [{ request: 'answered' }, { request: 'ignored' }] }";
-  const handlers = 'onRequest: { answered: (node, { ref }) => node.reply(ref, null), ignored() {} }';
-  place.write('toy.ts', toyScenario({ world }).replace('onRequest: {}', handlers));
+  const world = `clients: { count: 2, timeout: '50ms', operations: [{ request: 'ignored' }] },
+    swarm: { strategies: 'as-written' }, notChecked: { results: 'the replies are constant' }`;
+  const handlers =
+    'onRequest: { ignored: (node, { ref }) => void (++node.durable.seen !== 5 && node.reply(ref, null)) }';
+  place.write('toy.ts', toyScenario({ world, onMessage: '' }).replace('onRequest: {}', handlers));
   return place;
 }
 

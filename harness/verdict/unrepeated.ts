@@ -1,7 +1,5 @@
 import { definedFields } from '../../base/maps.js';
 import type { Violation, RecordedViolation } from '../../engine/index.js';
-import type { ScenarioRun } from '../check/scenario-run.js';
-import { failedWith } from '../verdict/decide.js';
 
 /** The property that is violated when two runs with the same plan and the same random choices differ. */
 export const DETERMINISM = 'determinism';
@@ -20,11 +18,6 @@ export function unrepeated(seen: RecordedViolation): Violation {
     cause: `unrepeated ${seen.property}`,
     ...definedFields(seen, ['stack']),
   };
-}
-
-/** Fails a run that has no violation, if another execution of the same run had one. */
-export function keepingViolation(run: ScenarioRun, seen: RecordedViolation | undefined): ScenarioRun {
-  return seen === undefined || run.violations.length > 0 ? run : failedWith(run, unrepeated(seen));
 }
 
 /** Returns the violation in a node's step. Unlike a final check, it does not depend on where the run was meant to end. */

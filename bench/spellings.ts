@@ -20,7 +20,9 @@ const options = settingsOrUsage(USAGE, () => {
 
 function findingOf({ failure, warning }: Campaign): string {
   if (failure !== undefined) return `✗ ${failure.seed} ${failure.property}`;
-  return warning === undefined ? '✓' : `! ${warning.seed} ${warning.warnings?.[0]?.kind}`;
+  if (warning === undefined) return '✓';
+  const [first] = warning.warnings!;
+  return `${first!.isQuestion ? '?' : '✓ with a note'} ${warning.seed} ${first!.kind}`;
 }
 
 function measure(subject: Subject, spelling: string): Campaign[] {

@@ -5,6 +5,7 @@ import type { Fault, IdleFault, RunResult } from '../../engine/index.js';
 import { didYouMean } from '../nearest.js';
 import type { Scenario } from '../schema/scenario.js';
 import { labelsHint } from '../wording/program-notes.js';
+import { beforeFinalReads } from '../description/final-reads.js';
 
 const WRITTEN = 'the written ';
 
@@ -28,11 +29,9 @@ export function writtenFaultCoverage(
   return faults.flatMap((fault, i) => {
     const name = `fault ${i + 1}`;
     if (name in notChecked) return [];
-    const skipped = idle.find(({ number }) => number === i);
-    const reason =
-      skipped === undefined
-        ? null
-        : `it was never injected: ${whyIdle(skipped, result)}; if it need not be, list "${name}" in notChecked`;
+    const isMissed = idle.some(({ number }) => number === i) || isAfterEnd(fault, result);
+    const remedy = `if it need not be, add notChecked: { "${name}": REASON }`;
+    const reason = isMissed ? `it was never injected: ${whyNeverInjected(i, fault, result)}; ${remedy}` : null;
     return { check: `${WRITTEN}${name} (${fault.do})`, reason, isRequired: false };
   });
 }
@@ -57,9 +56,13 @@ export function neverInjected({ idleFaults }: RunResult): IdleFault[] {
 export function whyNeverInjected(number: number, fault: Fault, result: RunResult): string {
   const idle = neverInjected(result).find((one) => one.number === number);
   if (idle !== undefined) return whyIdle(idle, result);
-  return fault.when === undefined && (fault.at ?? 0) + (fault.after ?? 0) > result.virtualTime
+  return isAfterEnd(fault, result)
     ? 'it was scheduled after the end of the run'
     : 'it was skipped to keep a majority available';
+}
+
+function isAfterEnd({ when, at = 0, after = 0 }: Fault, result: RunResult): boolean {
+  return when === undefined && at + after > beforeFinalReads(result).virtualTime;
 }
 
 export function whyIdle({ fault, came, stage, missing, roles }: IdleFault, result: RunResult): string {

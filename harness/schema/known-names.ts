@@ -12,6 +12,7 @@ import type { Path, Problem } from '../fields/problems.js';
 import type { ScenarioData } from './schema.js';
 import { identityOf } from '../../engine/layout/twin-names.js';
 import { unknownName, type Names } from '../fields/unknown-name.js';
+import { nodeNames } from '../../engine/layout/node-names.js';
 
 const NO_WAY_IN =
   'next to programs, add "client" with a file for the clients, or "requests" with the names that the programs pass to splitbrain.serve';
@@ -41,7 +42,8 @@ export function unknownNames(data: ScenarioData, protocols: readonly AnyProtocol
     names?.flatMap((name, i) => inType(name, [...path, i])) ?? [];
   const inRole = (role: string, path: Path): Problem[] => {
     if (isComposed(protocols[0]!)) return unknownSelector(role, path, protocols[0]!, data);
-    return open ? [] : unknownName(role, path, all);
+    const nodes: Names = { what: 'node', owner: 'the scenario', known: nodeNames(data.nodes ?? 0) };
+    return open ? [] : unknownName(role, path, nodes.known.includes(role.toLowerCase()) ? nodes : all);
   };
   const inSelector = (selector: NodeSelector | undefined, path: Path): Problem[] =>
     selector === undefined ? [] : rolesIn(selector, path, data).flatMap(({ role, at }) => inRole(role, at));

@@ -110,13 +110,16 @@ function unansweredRequest({ kind, node }: Warning, findings: Findings): string 
 }
 
 /** True if a party's requests time out, and either no node answers them, or only a node that should has fallen silent. */
-function isForGood(silence: PartySilence, { run, trouble, probes }: Findings): boolean {
+function isForGood(silence: PartySilence, { run, trouble, probes, outstanding }: Findings): boolean {
   const { request, party, attempts } = silence;
   const last = trouble.unknown.findLast((one) => one.request === request && [one.node, one.client].includes(party));
   // An operation that succeeds at another node leaves no unknown outcome.
   const isRetried = Boolean(run.scenario.clients?.retry) && (last?.endedAt ?? -1) < silence.since;
   if (!(isRetried || last?.error === TIMED_OUT) || answersTooLate(run)) return false;
-  return probes.servedAt.has(request) ? isDeadNode(silence, run) : attempts >= VAIN_ATTEMPTS_MIN;
+  if (probes.servedAt.has(request)) return isDeadNode(silence, run);
+  if (!outstanding.isLossy) return attempts >= FAILURES_MIN;
+  // The attempts are spread over the clients and the requests, so a silence of the whole system counts as one.
+  return (probes.servedAt.size === 0 ? Math.max(attempts, probes.completed) : attempts) >= VAIN_ATTEMPTS_MIN;
 }
 
 /**

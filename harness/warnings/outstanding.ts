@@ -27,6 +27,7 @@ export class Outstanding {
   /** The time at which the run ended. */
   readonly end: Micros;
   readonly hasActiveFault: boolean;
+  readonly isLossy: boolean;
   private readonly excuses: Excuses;
   private readonly waitIds: Set<string>;
   private readonly canProbe: boolean;
@@ -45,6 +46,7 @@ export class Outstanding {
     this.end = trouble.now;
     this.excuses = new Excuses(run, trouble);
     this.hasActiveFault = this.excuses.hasActiveFault;
+    this.isLossy = this.excuses.isLossy;
     this.canProbe = (clients?.operations.length ?? 0) > 0;
     this.followsLeader = kind.client === undefined && (clients?.target ?? 'leader') === 'leader';
     // Resources that were all created early, as at the start of a program, are not growing in number.

@@ -18,7 +18,7 @@ export async function loggingKeptFiles<Result>(log: Log, work: () => Promise<Res
 }
 
 export function reportKeptFile(file: string, kept: string): void {
-  const text = `splitbrain: ${shown(file)} had an edit or another result, which is kept in ${shown(kept)}`;
+  const text = `splitbrain: ${shown(file)} had other content, which is kept in ${shown(kept)}`;
   const log = logs.at(-1);
   if (log === undefined) process.stderr.write(`${text}\n`);
   else log(text);

@@ -12,6 +12,7 @@ import { strategyOf } from '../../analysis/search/strategies/portfolio.js';
 import { SOAK } from '../checkers/soak.js';
 import { named } from './catalogue-runs.js';
 import { editAdviceIn } from './edit-advice.js';
+import { addsFaults } from '../../harness/swarm/adds-faults.js';
 
 /** Returns the first failing seed, counting from 1. */
 function firstFound(scenario: Scenario, bug: string, seedsMax: number): number | null {
@@ -27,7 +28,7 @@ function seedsOfEachStrategy(scenario: Scenario): string[] {
   return [...byStrategy.values()].flatMap((own) => own.slice(0, SOAK));
 }
 
-const targets = catalogue.filter((entry): entry is Scenario => entry.kind === 'scenario' && entry.swarm !== undefined);
+const targets = catalogue.filter((entry): entry is Scenario => entry.kind === 'scenario' && addsFaults(entry));
 
 describe('swarms', () => {
   it.each(targets.map((scenario) => [scenario.name, asBuiltIn(scenario)] as const))(
@@ -45,6 +46,7 @@ describe('swarms', () => {
           missed,
         } = fuzzSeed(scenario, seed, { settings: {} });
         expect(verdict, `seed ${seed} (${strategy}): ${message}`).toBe('ok');
+        expect(warnings?.find(({ isQuestion }) => isQuestion)?.message, `seed ${seed}`).toBeUndefined();
         const idle = notCheckedIn(checks);
         const notChecked = [
           ...idle,

@@ -43,8 +43,17 @@ export function testCode(
   if (secrets.length === 0) return writtenTest(repro, code);
   const placeholders = Object.fromEntries(secrets.map((path) => [path, `${SECRET}${variableFor(path)}`]));
   const before = [code.before, ...secrets.map(readingCode)].join('\n');
-  const text = writtenTest({ ...repro, settings: { ...repro.settings, ...placeholders } }, { ...code, before });
+  const planned = secrets.reduce(withPlaceholder, repro);
+  const text = writtenTest({ ...planned, settings: { ...repro.settings, ...placeholders } }, { ...code, before });
   return text.replaceAll(new RegExp(`'${SECRET}(\\w+)'`, 'g'), '$1');
+}
+
+/** An explicit plan repeats the options, and so the value of a setting such as `options.db`. */
+function withPlaceholder(repro: Repro, path: string): Repro {
+  const { plan } = repro;
+  const option = /^options\.([^.]+)$/.exec(path)?.[1];
+  if (option === undefined || plan?.options?.[option] === undefined) return repro;
+  return { ...repro, plan: { ...plan, options: { ...plan.options, [option]: `${SECRET}${variableFor(path)}` } } };
 }
 
 function variableFor(path: string): string {

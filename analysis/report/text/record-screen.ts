@@ -39,7 +39,7 @@ export function recordScreen(file: string, record: FailureRecord, summary: Recor
     ['nodes', `${nodes}, over ${spanText(summary.seconds)}`],
     [
       'outages',
-      `${outages}; at most ${downAtOnce} down at the same time; ${percent(together, 0)} within 5 min of another node’s outage`,
+      `${outages}; at most ${downAtOnce} down at the same time; ${percent(together, 0)} start within 5 min of another node’s`,
     ],
     ['uptime', `${fractionText(availability)}${unobserved > 0 ? ' of the observed time' : ''}`],
     ['unobserved', unobserved > 0 ? unobservedText(summary) : ''],

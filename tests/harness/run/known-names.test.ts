@@ -12,6 +12,7 @@ const at = { at: '100ms' };
 describe('an unknown role or message type', () => {
   it.each([
     ['whom: leeder', { do: 'crash', whom: 'leeder', ...at }, /faults\.0\.whom: unknown role "leeder" .*mean leader\?/],
+    ['a node in capitals', { do: 'crash', whom: 'N1', ...at }, /unknown node "N1" \(the scenario has: n1, n2, n3\)/],
     ['in a list', { do: 'crash', whom: ['n1', 'leeder'], ...at }, /faults\.0\.whom\.1: unknown role "leeder"/],
     ['as a role', { do: 'crash', whom: { role: 'zed' }, ...at }, /faults\.0\.whom\.role: unknown role "zed"/],
     ['in not', { do: 'pause', whom: { not: 'leeder' }, ...at }, /faults\.0\.whom\.not: unknown role/],

@@ -75,6 +75,11 @@ describe('a request that gets no answer', () => {
       { options: { sleepS: NEVER }, nodes: 3, faults: [...faults, { do: 'clock', target: 'n2', at: 0, driftPpm: 10 }] },
       ['stall'],
     ],
+    [
+      'for good, from shortly before the end',
+      { options: { sleepS: NEVER }, until: '2500ms', faults },
+      ['strict/stall'],
+    ],
     ['from a node that is down for good', { nodes: 3, faults: [restarted[0]] }, []],
     ['during a fault', { faults }, []],
     ['while its node recovers slowly', { options: { sleepS: 30 }, nodes: 3, faults }, []],

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { inflateRawSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { secretMask, secretSettings } from '../../../host/workers/secret-settings.js';
-import { Workplace } from './workplace.js';
+import { toyScenario, Workplace } from './workplace.js';
 
 const place = new Workplace();
 afterAll(() => place.remove());
@@ -57,8 +57,20 @@ describe('a secret in --set', () => {
   });
 });
 
+it("a secret option is not in the plan of an exported test, or in the name of the plan's file", async () => {
+  const [more, world] = ["options: { db: '', password: '' },", "swarm: { families: ['pause'] }"];
+  place.write('options.ts', toyScenario({ more, world, onMessage: "throw new Error('broken');" }));
+  const set = '--set options.db=postgres://ann:CANARY@db/shop --set options.password=CANARY-2';
+  const { stdout } = await place.run(`fuzz options.ts --runs 1 --json ${set}`.split(' '));
+  const [{ small }] = JSON.parse(stdout).failures;
+  await place.run(['export', small.repro, '--to', 'test', '--out', 'options.test.js']);
+  const test = contentOf('options.test.js');
+  expect(test).toMatch(/options: \{\s+db: OPTIONS_DB,\s+password: OPTIONS_PASSWORD/);
+  expect(small.repro + test).not.toContain('CANARY');
+});
+
 it('an ordinary setting is no secret', () => {
-  expect(secretSettings({ 'env.MODE': 'fast', 'env.URL': 'http://db:80/a', 'clients.keys': '3' })).toEqual([]);
+  expect(secretSettings({ 'env.MODE': 'fast', 'env.URL': 'http://db:80/a', 'options.keys': '3' })).toEqual([]);
 });
 
 it('a short secret is masked only beside its name', () => {

@@ -87,6 +87,13 @@ describe.each([
     commands: [...RUNS, ...SEARCHES],
   },
   {
+    name: 'late',
+    fields: { faults: [{ do: 'crash', target: 'n1', at: '1h', for: '10ms' }] },
+    says: 'the written fault 1 .crash. never took effect',
+    gap: 'it was scheduled after the end of the run',
+    commands: RUNS,
+  },
+  {
     name: 'disabled',
     fields: DISABLED,
     says: 'the planted bug is disabled',

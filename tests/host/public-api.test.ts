@@ -58,7 +58,7 @@ it('an aborted signal gives an empty or unminimized result, and makes explain re
   expect(await node.shrink(repro, stopped)).toMatchObject({ property: 'linearizable', interrupted: true });
   await expect(node.explain(repro, stopped)).rejects.toThrow('enough');
 
-  const study = place.path(place.write('aborted.yaml', `name: toy\nscenarios: [${toy}]\n`));
+  const study = place.path(place.write('stopped.yaml', `name: toy\nscenarios: [${toy}]\n`));
   expect(await node.runStudy(study, stopped)).toMatchObject({ files: [], interrupted: true });
   expect(await node.grade(toy, { out, ...stopped })).toMatchObject({ students: [], submissions: 1, interrupted: true });
 });

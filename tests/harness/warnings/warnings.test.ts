@@ -50,6 +50,10 @@ const restarted = [
   { do: 'restart', target: 'n1', at: '1100ms' },
 ];
 const NEVER = 1e6;
+const TWO_REQUESTS = {
+  protocol: { ...sleepy, onRequest: { ...sleepy.onRequest, put: sleepy.onRequest.get } },
+  clients: { target: 'leader', operations: ['get', 'put'].map((request) => ({ request, args: {} })) },
+};
 
 describe('a request that gets no answer', () => {
   it.each([
@@ -77,7 +81,7 @@ describe('a request that gets no answer', () => {
     ],
     [
       'for good, from shortly before the end',
-      { options: { sleepS: NEVER }, until: '2500ms', faults },
+      { options: { sleepS: NEVER }, until: '2500ms', faults, ...TWO_REQUESTS },
       ['strict/stall'],
     ],
     ['from a node that is down for good', { nodes: 3, faults: [restarted[0]] }, []],

@@ -50,12 +50,8 @@ export function findDefects(
 /** Only `progress` claims service within the clients' timeout, or under a lasting fault that the scenario has written. */
 function isNeverServed({ answer, stall }: SubjectResult, run: JudgedRun): boolean {
   if (answer !== 'stuck' && answer !== 'blocking') return false;
-  if (answer === 'stuck' && hasJudgedProgress(run)) return true;
+  if (answer === 'stuck' && run.scenario.progress !== undefined) return true;
   return !(stall.request !== undefined && answersTooLate(run)) && !isExplainedByFault(run);
-}
-
-function hasJudgedProgress({ scenario, progress }: JudgedRun): boolean {
-  return scenario.progress !== undefined && !(progress !== null && 'unjudged' in progress);
 }
 
 /** True if the nodes still reply, but only after the clients have given up. */
@@ -65,10 +61,9 @@ function answersTooLate({ result }: JudgedRun): boolean {
 }
 
 /** The fuzzer's permanent outages are left to its judge, which knows whether the scenario claims them. */
-function isExplainedByFault(run: JudgedRun): boolean {
-  const { scenario, result } = run;
+function isExplainedByFault({ scenario, result }: JudgedRun): boolean {
   const lasting = lastingFaultsOf(result);
-  if (hasJudgedProgress(run) || lasting.length === 0) return false;
+  if (scenario.progress !== undefined || lasting.length === 0) return false;
   if (lasting.some(({ fault }) => fault.do !== 'crash')) return true;
   return scenario.plan === undefined && descriptionOf(scenario).timeline.hasLastingFault;
 }

@@ -50,7 +50,8 @@ describe('the recovery period', () => {
     const properties = (script: (typeof last)[]): string[] =>
       runScenario(store(), { seed: '1', faults: [cut, lost], script }).violations.map(({ property }) => property);
     expect(properties([])).toEqual(['eventually']);
-    expect(properties([last])).toEqual([]);
+    // No deadline has passed, but neither request is ever served.
+    expect(properties([last])).toEqual(['progress/stuck', 'progress/stuck']);
   });
 
   it('prevents a false alarm in zab/late-followers, where a swarm loses 17% of messages', () => {

@@ -76,6 +76,12 @@ const HEARTBEATS = Array.from({ length: 40 }, (_, minute) => ({ time: START + 60
 
 const OF_TABLES: readonly HintCase[] = [
   {
+    text: lines('time,host,state', ['2025-01-06 10:00 CST,a,down', '2025-01-06 03:00 UTC,a,up']),
+    follow: '--time-zone Asia/Shanghai',
+    printed: 'pass --time-zone America/Chicago or Asia/Shanghai',
+    gives: { downSeconds: { mean: 3_600 } },
+  },
+  {
     text: 'start,duration\n2026-03-01 10:00,10',
     printed: '--duration-unit with',
     follow: '--duration-unit min',

@@ -132,7 +132,7 @@ describe('init', () => {
       programs: { 'bank-2': '../bank/bank.js --port 90', cache: { redis: {} } },
       swarm: { permanent: false },
     });
-    expect(stdout).toMatch(/^![^]*boss:80, bank-1:90, bank-2:90[^]*the service page/);
+    expect(stdout).toMatch(/^✓ .*not complete[^]*boss:80, bank-1:90, bank-2:90[^]*the service page/);
   });
 
   it.each([
@@ -214,11 +214,11 @@ describe('init', () => {
   it.each([
     ['web1', 'web2', 'web3'],
     ['north', 'east', 'south'],
-  ])('gives no ✓ to %s without %s and %s', async (first, second, third) => {
+  ])('calls %s without %s and %s incomplete', async (first, second, third) => {
     const service = (ID: number) => ({ build: { context: '.', args: { ID } }, environment: { ID } });
     const services = { [first]: service(1), [second]: service(2), [third]: service(3), cache: { image: 'redis' } };
     const { stdout, scenario } = await init({ ...APP, 'compose.yaml': compose(services) });
-    expect(stdout).toMatch(new RegExp(`^! [^]*${first} runs without ${second}, ${third}`));
+    expect(stdout).toMatch(new RegExp(`^✓ .*not complete[^]*${first} runs without ${second}, ${third}`));
     expect(scenario.notChecked[`compose service ${first}`]).toContain('the build argument ID');
   });
 

@@ -5,7 +5,6 @@ import type { Fault, IdleFault, RunResult } from '../../engine/index.js';
 import { didYouMean } from '../nearest.js';
 import type { Scenario } from '../schema/scenario.js';
 import { labelsHint } from '../wording/program-notes.js';
-import { beforeFinalReads } from '../description/final-reads.js';
 
 const WRITTEN = 'the written ';
 
@@ -62,7 +61,7 @@ export function whyNeverInjected(number: number, fault: Fault, result: RunResult
 }
 
 function isAfterEnd({ when, at = 0, after = 0 }: Fault, result: RunResult): boolean {
-  return when === undefined && at + after > beforeFinalReads(result).virtualTime;
+  return when === undefined && at + after > (result.finalPhase?.from ?? result.virtualTime);
 }
 
 export function whyIdle({ fault, came, stage, missing, roles }: IdleFault, result: RunResult): string {

@@ -55,5 +55,6 @@ describe('a store that never replies', () => {
   const silent = (): Scenario => store({ clients, options: { answers: false } });
   const message = 'undecided: linearizable was not checked in any run';
   it('fails a property test', () => expect(checkAll(silent())).toContain(message));
-  it('fails a multi-seed test', () => expect(expectNoFailure(silent(), { seeds: 3 })).rejects.toThrow(message));
+  it('fails a multi-seed test', () =>
+    expect(expectNoFailure(silent(), { seeds: 3 })).rejects.toThrow('violation: strict/stall'));
 });

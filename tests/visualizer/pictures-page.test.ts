@@ -66,7 +66,8 @@ describe.skipIf(browserMissing)('pictures', () => {
     for (const [index] of stops.entries()) {
       await nextStop();
       await openMenu(index % model.nodes.length);
-      expect.soft(await overlapsIn(page, STAGE_PARTS), `stop ${index + 1}`).toEqual([]);
+      // The menu moves to its place once it has been measured, which can take several frames on a busy machine.
+      await expect.poll(() => overlapsIn(page, STAGE_PARTS), { message: `stop ${index + 1}` }).toEqual([]);
       await page.keyboard.press('Escape');
     }
   });

@@ -5,6 +5,7 @@ import type { Fault, IdleFault, RunResult } from '../../engine/index.js';
 import { didYouMean } from '../nearest.js';
 import type { Scenario } from '../schema/scenario.js';
 import { labelsHint } from '../wording/program-notes.js';
+import { editAdvice } from '../wording/edit-advice.js';
 
 const WRITTEN = 'the written ';
 
@@ -19,18 +20,16 @@ interface WrittenCoverage {
  * Says for each of a scenario's own faults whether a run has injected it. An explicit plan has no entries, because its
  * faults were drawn.
  */
-export function writtenFaultCoverage(
-  { faults = [], plan, notChecked = {} }: Scenario,
-  result: RunResult,
-): WrittenCoverage[] {
+export function writtenFaultCoverage(scenario: Scenario, result: RunResult): WrittenCoverage[] {
+  const { faults = [], plan, notChecked = {} } = scenario;
   if (faults.length === 0 || plan !== undefined || result.ending === 'violation') return [];
   const idle = neverInjected(result);
   return faults.flatMap((fault, i) => {
     const name = `fault ${i + 1}`;
     if (name in notChecked) return [];
     const isMissed = idle.some(({ number }) => number === i) || isAfterEnd(fault, result);
-    const remedy = `if it need not be, add notChecked: { "${name}": REASON }`;
-    const reason = isMissed ? `it was never injected: ${whyNeverInjected(i, fault, result)}; ${remedy}` : null;
+    const remedy = editAdvice(scenario, `; if it need not be, add notChecked: { "${name}": REASON }`);
+    const reason = isMissed ? `it was never injected: ${whyNeverInjected(i, fault, result)}${remedy}` : null;
     return { check: `${WRITTEN}${name} (${fault.do})`, reason, isRequired: false };
   });
 }

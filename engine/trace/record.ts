@@ -300,7 +300,7 @@ export interface TraceFooter {
   readonly stalls?: readonly string[];
   /** For a run that passed, the message of each warning. Omitted if there are none. */
   readonly warnings?: readonly string[];
-  /** Those of the warnings that the scenario must answer. Omitted if there are none. */
+  /** The warnings that the scenario must answer. Omitted if there are none. */
   readonly questions?: readonly string[];
   /** Present if the scenario has `parts`. */
   readonly parts?: readonly PartLoad[];

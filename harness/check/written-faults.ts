@@ -59,8 +59,13 @@ export function whyNeverInjected(number: number, fault: Fault, result: RunResult
     : 'it was skipped to keep a majority available';
 }
 
-function isAfterEnd({ when, at = 0, after = 0 }: Fault, result: RunResult): boolean {
-  return when === undefined && at + after > (result.finalPhase?.from ?? result.virtualTime);
+/** Returns the time for which a fault is scheduled, or 0 if it has a trigger. */
+export function dueAt({ at, after, when }: Fault): number {
+  return when === undefined ? (at ?? 0) + (after ?? 0) : 0;
+}
+
+function isAfterEnd(fault: Fault, result: RunResult): boolean {
+  return dueAt(fault) > (result.finalPhase?.from ?? result.virtualTime);
 }
 
 export function whyIdle({ fault, came, stage, missing, roles }: IdleFault, result: RunResult): string {

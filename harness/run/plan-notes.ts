@@ -8,6 +8,7 @@ import { smallerClusterNotes } from './smaller-cluster-notes.js';
 import type { ScenarioInput } from '../schema/schema.js';
 import { setupEnd } from '../../engine/config.js';
 import { byzantineLimits } from '../swarm/byzantine-limits.js';
+import { dueAt } from '../check/written-faults.js';
 
 const SHOWN_MAX = 3;
 /**
@@ -77,10 +78,6 @@ function programNotes({ scenario, result, judgement, verdict }: ScenarioRun): st
   const limits = verdict === 'violation' ? (result.reportedNotChecked ?? []) : [];
   const possibleCauses = limits.filter(({ check }) => check === LOST_DATA || check === OTHER_SETTINGS);
   return [...unmatched, mistyped ?? [], possibleCauses.map(({ reason }) => reason)].flat();
-}
-
-function dueAt({ at, after, when }: Fault): number {
-  return when === undefined ? (at ?? 0) + (after ?? 0) : 0;
 }
 
 function lateFaults(faults: readonly Fault[], until: number): string[] {

@@ -144,6 +144,15 @@ describe('a task', () => {
     expect(isDone({ ...check, before: [], later: [], never: [] }, branch)).toBe(true);
   });
 
+  it("says that the CAP lesson's partition came too late, whenever it cannot make the read stale", () => {
+    const cap = tasks.get('cap 1')!;
+    const student = new Student(cap);
+    const stateAt = (ms: number): string =>
+      taskProgress(cap.task!.check, student.click(1_000 * ms, cap.task!.solution)!).state;
+    expect([250, 445, 455, 465].map(stateAt)).toEqual(['done', 'done', 'done', 'done']);
+    expect([475, 485, 610, 2_000].map(stateAt)).toEqual(['late', 'late', 'late', 'late']);
+  });
+
   it('reports an action that is too early', () => {
     const zab = tasks.get('zab 5')!;
     expect(taskProgress(zab.task!.check, new Student(zab).click(150_000, zab.task!.solution)!).state).toBe('early');

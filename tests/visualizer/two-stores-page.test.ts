@@ -1,5 +1,6 @@
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { EARLIER_RULES_NOTE } from '../../analysis/report/text/earlier-rules-text.js';
 import { pageFor } from '../../host/input/files/page-for.js';
 import type { Executor } from '../../host/workers/pool/executor.js';
 import { browserMissing, follow, launchBrowser, openPage, settle, type OpenedPage } from './page-browser.js';
@@ -38,6 +39,7 @@ describe.skipIf(browserMissing)('the CAP lesson', () => {
     await store('Strict quorum').getByText('minority: 0 of 2').waitFor();
     await page.getByLabel('R', { exact: true }).selectOption('1');
     await store('Strict quorum').getByText('minority: 1 of 2').waitFor();
+    expect(await page.getByText(EARLIER_RULES_NOTE).count()).toBe(0);
     expect(opened.complaints).toEqual([]);
   });
 

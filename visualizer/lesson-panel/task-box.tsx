@@ -15,8 +15,8 @@ import { revealInLesson } from './reveal-in-lesson.js';
 const FEEDBACK: Readonly<Record<TaskProgress['state'], string>> = {
   untried: '',
   done: 'Now watch what happens.',
-  early: 'Not yet. That was too early: reset this step, and try again.',
-  late: 'Not yet. That was too late: reset this step, and try again.',
+  early: 'That came too early: reset this step, and try again.',
+  late: 'That came too late: reset this step, and try again.',
   unmet: 'Not yet. Continue, or reset this step.',
 };
 

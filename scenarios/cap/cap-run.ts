@@ -4,6 +4,7 @@ import { definedFields } from '../../base/maps.js';
 import {
   type Distribution,
   type Fault,
+  type History,
   type HistoryEvent,
   type RunResult,
   Simulation,
@@ -53,10 +54,11 @@ export interface CapRun {
 }
 
 export function capRunOf(result: RunResult, nodes: number): CapRun {
-  return {
-    probes: pinnedOperationsOf(result, nodes),
-    check: (evidence) => checkSingleOperations(result.history, kv, 'linearizable', { evidence }),
-  };
+  return { probes: pinnedOperationsOf(result, nodes), check: (evidence) => checkHistory(result.history, evidence) };
+}
+
+export function checkHistory(history: History, evidence: boolean): Judgement {
+  return checkSingleOperations(history, kv, 'linearizable', { evidence });
 }
 
 /** A store serves a node if it answers the requests that are sent to it in `MEASURED_WINDOW`. */
@@ -192,10 +194,14 @@ export function partitionOf(
 /** Finds the leader at the start of the partition by running the same seed up to that point. */
 export function leaderBefore({ leader }: CapStore, config: SimulationInput): number {
   if (leader === undefined) return -1;
+  const roles = runUntilCut(config).world.nodes.map((node) => config.protocol.role?.(node)?.name);
+  return roles.lastIndexOf(leader);
+}
+
+export function runUntilCut(config: SimulationInput): Simulation {
   const simulation = new Simulation({ ...config, until: CUT_AT });
   simulation.run();
-  const roles = simulation.world.nodes.map((node) => config.protocol.role?.(node)?.name);
-  return roles.lastIndexOf(leader);
+  return simulation;
 }
 
 export function runToEnd(config: SimulationInput): RunResult {

@@ -1,6 +1,7 @@
 import type { ClientsConfig, Distribution, History, Micros } from '../../engine/index.js';
 import { askedAcross, availability, uptime, type Availability } from './availability.js';
 import { type CapClass, classOf } from './classify.js';
+import { counterexampleOf } from './counterexample.js';
 import { type CutName, cutOf, CUTS, nodesFor, sidesText } from './cuts.js';
 import { convergenceIn, type Losses, lossesIn, totalLosses } from './losses.js';
 import { contending, type FaultFreeRuns, type Pacelc, pacelcOf } from './pacelc.js';
@@ -23,7 +24,10 @@ import {
   type CapWorkload,
 } from './cap-run.js';
 import type { CapStore } from './store.js';
-import { STORE_TERMS, type CapSubject, type CapTerms, type CutRun } from './subject.js';
+import { STORE_TERMS, type CapSubject, type CapTerms, type Counterexample, type CutRun } from './subject.js';
+
+const SKEW_NOTE =
+  'Its counterexamples come from clock skew, not from the partition: an earlier write can get the later timestamp.';
 
 /** The results for one kind of partition, over all seeds. */
 export interface CutReport {
@@ -51,7 +55,7 @@ export interface CutReport {
    */
   readonly contended: number;
   /** The seed, sides and counterexample of the first non-linearizable run. */
-  readonly evidence: { readonly seed: string; readonly sides?: string; readonly text: string } | null;
+  readonly evidence: (Counterexample & { readonly seed: string; readonly sides?: string }) | null;
   /**
    * The longest time that any run took to converge after the partition healed, in microseconds. Null if the nodes still
    * disagreed at the end of a run.
@@ -82,7 +86,7 @@ export interface CapReport extends CapTerms {
   readonly runs: number;
   /** For a scenario: the nodes that had clients, in the order of `byNode`. */
   readonly nodes?: readonly string[];
-  /** For a scenario: the reasons for an `undecided` class, and the limits of the measurement. */
+  /** The reasons for an `undecided` class, the limits of the measurement, and a cause other than the partition. */
   readonly notes?: readonly string[];
 }
 
@@ -146,7 +150,10 @@ export function measureCosts(store: CapStore, seeds: readonly string[]): CapCost
 export function capAnswerOf({ protocol, configuration }: CapStore, measurements: readonly CutMeasurement[]): CapAnswer {
   const cuts = measurements.map(({ report }) => report);
   const observed = cuts.map(({ all, verdict }) => ({ all, refuted: verdict === 'refuted' }));
-  return { ...STORE_TERMS, store: protocol.name, configuration, class: classOf(observed), cuts };
+  const causes = cuts.flatMap(({ evidence }) => (evidence === null ? [] : [evidence.cause]));
+  const needsSkew = causes.length > 0 && causes.every((cause) => cause === 'clock skew');
+  const answer = { ...STORE_TERMS, store: protocol.name, configuration, class: classOf(observed), cuts };
+  return needsSkew ? { ...answer, notes: [SKEW_NOTE] } : answer;
 }
 
 export function capReportOf(
@@ -172,7 +179,9 @@ function oneRun(store: CapStore, name: CutName, seed: string, workload: CapWorkl
   const cut = cutOf(name, leaderBefore(store, config));
   const result = runCut(config, cut);
   const groups = cut.sides.map((side) => side.map((node) => `n${node + 1}`));
-  return { ...cut, ...storeOutcome(capRunOf(result, cut.nodes)), history: result.history, seed, groups };
+  const { history } = result;
+  const counterexample = (): Counterexample => counterexampleOf(store, config, cut, history);
+  return { ...cut, ...storeOutcome(capRunOf(result, cut.nodes)), history, seed, groups, counterexample };
 }
 
 function withoutFaults(store: CapStore): FaultFreeRuns {
@@ -219,7 +228,8 @@ function cutReport(cut: CutName, runs: readonly CutRun[]): CutReport {
 }
 
 function evidenceOf(run: CutRun): CutReport['evidence'] {
-  return { seed: run.seed, sides: sidesText(run.groups, run.oneWay), text: run.check(true).text() };
+  const counterexample = run.counterexample?.() ?? { text: run.check(true).text() };
+  return { seed: run.seed, sides: sidesText(run.groups, run.oneWay), ...counterexample };
 }
 
 function worstUptime(runs: readonly CutRun[], side: number): number | null {

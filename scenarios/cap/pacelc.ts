@@ -20,7 +20,7 @@ export interface Pacelc {
   readonly writeSlope: number;
   /** The medians from which the slopes were computed, one for each delay. */
   readonly medians?: readonly Medians[];
-  /** True if variable delays alone produced a non-linearizable history. */
+  /** True if a run without faults, but with variable delays, had a non-linearizable history. */
   readonly refuted: boolean;
 }
 

@@ -24,6 +24,8 @@ export interface CapStore {
    * for leaderless stores.
    */
   readonly leader?: string;
+  /** True if the nodes' wall clocks decide which of two writes wins. */
+  readonly usesTimestamps?: boolean;
   /** The method for counting lost writes, or the reason why they cannot be counted. */
   readonly losses: Adding | string;
 }
@@ -77,6 +79,7 @@ const dynamo = (configuration: string, quorums: CapStore['options']): CapStore =
   protocol: quorum,
   configuration,
   options: (nodes) => ({ n: nodes, versions: 'timestamps', ...quorums(nodes) }),
+  usesTimestamps: true,
   losses: SIBLINGS,
 });
 
@@ -126,5 +129,11 @@ export const capStores: readonly CapStore[] = [
     failover: 'manual',
     readMode: 'replica',
   }),
-  { protocol: controlStore, configuration: 'the control: everybody alone', options: () => ({}), losses: LAST_WRITER },
+  {
+    protocol: controlStore,
+    configuration: 'the control: everybody alone',
+    options: () => ({}),
+    usesTimestamps: true,
+    losses: LAST_WRITER,
+  },
 ];

@@ -35,6 +35,13 @@ export interface CutOutcome {
   readonly probes: readonly PinnedOperation[];
 }
 
+/** The description of a violation. */
+export interface Counterexample {
+  readonly text: string;
+  /** Present if the same run passes with perfect clocks. */
+  readonly cause?: 'clock skew';
+}
+
 /** A run with a partition. */
 export interface CutRun extends CutOutcome {
   readonly seed: string;
@@ -45,6 +52,8 @@ export interface CutRun extends CutOutcome {
   /** The names of all nodes on each side. */
   readonly groups: readonly (readonly string[])[];
   readonly oneWay: boolean;
+  /** Describes the violation in this run. The default is the text of `check`. */
+  readonly counterexample?: () => Counterexample;
 }
 
 /** A system that `cap` can classify. */

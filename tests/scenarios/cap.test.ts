@@ -9,8 +9,8 @@ import {
 import { classOf, type Observed } from '../../scenarios/cap/classify.js';
 import { cutOf, CUTS, nodesFor } from '../../scenarios/cap/cuts.js';
 import { convergenceIn, lossesIn } from '../../scenarios/cap/losses.js';
-import { HEAL_AT } from '../../scenarios/cap/cap-run.js';
-import { worst } from '../../scenarios/cap/cap.js';
+import { HEAL_AT, KEYS } from '../../scenarios/cap/cap-run.js';
+import { measureCut, worst } from '../../scenarios/cap/cap.js';
 import { elseClassOf, type ElseClass } from '../../scenarios/cap/pacelc.js';
 import { capStores, measureCap, type CapReport } from '../../scenarios/index.js';
 import { operationsOf } from '../../checkers/index.js';
@@ -209,15 +209,39 @@ describe('measured', () => {
     expect(abd.pacelc.readSlope).toBeCloseTo(4, 1);
   });
 
-  it('majority quorums without write-back are neither fully available nor linearizable', () => {
+  it('majority quorums are neither available nor linearizable, and their counterexamples show the skew', () => {
     // The class does not depend on the runs that count losses, which take most of the time.
     const majorities = { ...storeOf('quorum', 'R and W majorities'), losses: 'not counted' };
-    expect(measureCap(majorities, ['1'], () => undefined).class).toBe('neither');
-    expect(reportOf('quorum', 'R = 1, W = 1').class).toBe('AP');
+    const report = measureCap(majorities, ['1'], () => undefined);
+    expect(report.class).toBe('neither');
+    expect(report.notes).toEqual([expect.stringContaining('come from clock skew')]);
+    const { text, cause } = report.cuts[0]!.evidence!;
+    expect(cause).toBe('clock skew');
+    const offsetOf = (node: string): number =>
+      Number(new RegExp(`${node} ([+−]\\d+) ms`).exec(text)![1]!.replace('−', '-'));
+    // Each key has two writes, of which the first survives because its coordinator's clock is ahead.
+    const writers = [...text.matchAll(/(n\d) +\|— write.*\n +(n\d) +\|— write/g)];
+    expect(writers).toHaveLength(text.match(/✗/g)!.length);
+    for (const [, first, second] of writers) expect(offsetOf(first!)).toBeGreaterThan(offsetOf(second!));
+  });
+
+  it.each([
+    ['quorum', 'R = 1, W = 1'],
+    ['quorum', 'N = 3, R = W = 2, sloppy'],
+    ['raft', 'reads by any node'],
+    ['control', undefined],
+  ])('the counterexample of %s (%s) is a read that misses a write from across the partition', (name, configuration) => {
+    const { evidence, groups } = measureCut(storeOf(name, configuration), CUTS[0], ['1']).report;
+    const sideOf = (node: string): number => groups.findIndex((side) => side.includes(node));
+    const misses = [...evidence!.text.matchAll(/(n\d) +\|—+ write.*\n +(n\d) +\|—+ read/g)];
+    expect(misses).toHaveLength(KEYS);
+    for (const [, writer, reader] of misses) expect(sideOf(writer!)).not.toBe(sideOf(reader!));
+    expect(evidence!.cause).toBeUndefined();
   });
 
   it('a store with siblings loses no acknowledged write, and the report explains why losses are not counted for registers', () => {
     const siblings = reportOf('quorum', 'R = 1, W = 1');
+    expect([siblings.class, siblings.notes]).toEqual(['AP', undefined]);
     expect(siblings.losses!.acknowledged).toBeGreaterThan(150);
     expect(siblings.losses!.lost).toBe(0);
     expect(reportOf('abd')).toMatchObject({ losses: null, lossesBy: expect.stringContaining('consensus') as string });

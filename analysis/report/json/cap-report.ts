@@ -49,7 +49,14 @@ const capRowShape = z.object({
     verdict: z.enum(['refuted', 'not refuted', 'undecided']),
     operations: count,
     contended: count.describe('Operations sent during the partition for keys that the other side also wrote'),
-    evidence: z.object({ seed: z.string(), sides: z.string().optional(), text: z.string() }).nullable(),
+    evidence: z
+      .object({
+        seed: z.string(),
+        sides: z.string().optional(),
+        text: z.string(),
+        cause: z.literal('clock skew').optional().describe('Present if the same run passes with perfect clocks'),
+      })
+      .nullable(),
     converged: micros
       .nullable()
       .describe(
@@ -61,7 +68,9 @@ const capRowShape = z.object({
   nodes: strings.optional().describe('For a scenario: the nodes that had clients, in the order of byNode'),
   notes: strings
     .optional()
-    .describe('For a scenario: the reasons for an undecided class, and the limits of the measurement'),
+    .describe(
+      'The reasons for an undecided class, the limits of the measurement, and a cause other than the partition',
+    ),
 });
 export type CapRow = z.infer<typeof capRowShape>;
 

@@ -232,7 +232,7 @@ function storeDetails(row: CapRow, terminal: Terminal): string[] {
       'no fault',
       (row.else.medians?.length ?? 2) < 2
         ? 'too few requests succeeded to measure the effect of delays'
-        : `each ms of delay between nodes adds ${readSlope.toFixed(2)} ms to a read and ${writeSlope.toFixed(2)} ms to a write${refuted ? '; delays alone caused a violation' : ''}`,
+        : `each ms of delay between nodes adds ${readSlope.toFixed(2)} ms to a read and ${writeSlope.toFixed(2)} ms to a write${refuted ? '; a violation needs no fault' : ''}`,
       terminal,
     ),
   ];

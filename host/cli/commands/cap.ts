@@ -48,7 +48,6 @@ export function addCap(program: Command, context: CommandContext, done: (code: E
     .option('--html <file>', 'write an HTML report with a diagram of each partition')
     .addOption(
       new Option('--brief', 'stop after the default configurations, or after the seven core protocols').conflicts([
-        'html',
         'full',
         'json',
       ]),
@@ -60,7 +59,7 @@ export function addCap(program: Command, context: CommandContext, done: (code: E
     .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
     .addHelpText(
       'after',
-      '\nExamples:\n  splitbrain cap --brief\n  splitbrain cap paxos --bug keeps-own-value\n  splitbrain cap abd --seeds 10\n  splitbrain cap my-store.yaml raft --html cap.html',
+      '\nExamples:\n  splitbrain cap --brief --html cap.html\n  splitbrain cap paxos --bug keeps-own-value\n  splitbrain cap abd --seeds 10\n  splitbrain cap my-store.yaml raft --html cap.html',
     )
     .action(async (given: string[], flags: CapFlags) => {
       const names = await Promise.all(given.map((name) => chosenProtocolOrScenario(name, context.terminal)));

@@ -1,4 +1,5 @@
 import { UsageError } from '../../../base/errors.js';
+import { definedFields } from '../../../base/maps.js';
 import type { CapListing, CapRow } from '../../../analysis/report/json/cap-report.js';
 import { BOUND, SETTLING } from '../../../scenarios/cap/cap-run.js';
 import { capStores } from '../../../scenarios/cap/store.js';
@@ -157,7 +158,7 @@ function rowOf(report: CapReport): CapRow {
     cuts,
     seeds,
     runs,
-    ...(report.nodes && { nodes: report.nodes, notes: report.notes }),
+    ...definedFields(report, ['nodes', 'notes']),
   };
 }
 

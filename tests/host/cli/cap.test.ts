@@ -27,6 +27,12 @@ it('cap puts a scenario of programs beside a built-in store', async () => {
   expect(readFileSync(join(place.folder, 'cap.html'), 'utf8')).toContain('east 100/100, west 100/100');
 });
 
+it('cap --brief writes the page of its table', async () => {
+  const { status } = await place.run(['cap', 'bully', 'control', '--brief', '--seeds', '1', '--html', 'brief.html']);
+  const page = readFileSync(join(place.folder, 'brief.html'), 'utf8');
+  expect([status, page.match(/<table/g)!.length, page.match(/<summary>counterexample/g)!.length]).toEqual([0, 1, 2]);
+});
+
 it('cap rejects settings for a built-in store', async () => {
   expect((await place.run(['cap', 'raft', '--set', 'nodes=3'])).stderr).toContain('apply to scenarios');
 });

@@ -16,7 +16,7 @@ async function stepsOf(name: string, isControlRefuted = true): Promise<string[]>
     steps.push(`${job.kind}: ${isControl ? 'control' : configuration}`);
     if (job.kind === 'cap-costs') return Promise.resolve({ pacelc: { class: 'C' }, losses: null });
     const verdict = isControl && isControlRefuted ? 'refuted' : 'not refuted';
-    const report = { cut: job.cut, verdict, all: [AVAILABILITY], bySide: [AVAILABILITY, AVAILABILITY] };
+    const report = { cut: job.cut, verdict, evidence: null, all: [AVAILABILITY], bySide: [AVAILABILITY, AVAILABILITY] };
     return Promise.resolve({ report, noFault: AVAILABILITY });
   };
   const options = { executor: { submit, concurrency: 1 } as unknown as Executor, workers: 1 };

@@ -19,7 +19,7 @@ export interface SeedEvidence {
 }
 
 /**
- * Decides the result of a seed. A strategy only proposes one, and every violation that the result does not show is
+ * Decides the result of a seed, given that of its proposals. Every violation that this result does not show is
  * repeated with its own plan. If it does not recur, the code is not deterministic. If it does, another plan may have
  * cleared a suspicion about liveness, but never a violation of safety.
  */

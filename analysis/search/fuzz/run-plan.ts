@@ -11,12 +11,20 @@ import { PURPOSE } from '../../../harness/run/purpose.js';
 import { violates, type JudgedRun } from '../../../harness/check/scenario-run.js';
 import { violationInStep } from '../../../harness/verdict/unrepeated.js';
 import { atFullLength, type SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
-import type { AttemptOptions, SeenViolation } from '../strategies/strategy.js';
+import type { SeenViolation } from '../strategies/strategy.js';
 import { isSampledForCorruptions } from './check-tally.js';
 import { isSameRun, runOfHang, type HungRun } from './hung-runs.js';
 import type { LastingSymptoms } from './symptom-samples.js';
 import { stuckRuleOf } from '../../../harness/warnings/defects.js';
 import { hasPassedChecks } from '../../../harness/liveness/has-passed-checks.js';
+
+export interface AttemptOptions extends Pick<
+  RunOptions,
+  'trace' | 'observer' | 'warnings' | 'corruptions' | 'usualRefusals' | 'continuesBriefly'
+> {
+  /** False for a run in which a stuck subject would mean nothing. Default: true. */
+  readonly liveness?: boolean;
+}
 
 export interface PlanOptions extends Pick<RunOptions, 'seed' | 'bug' | 'host'>, AttemptOptions {
   readonly executionMode: ExecutionMode;

@@ -12,17 +12,11 @@ import { FOLLOW_UPS, strategyOf, type SeedAssignment } from '../strategies/portf
 import type { ProbeContext } from '../strategies/probes/probe-cache.js';
 import { profileOf } from '../strategies/probes/profile-of.js';
 import { dense } from '../strategies/strategies.js';
-import type {
-  AttemptOptions,
-  Conclusion,
-  PlannedRun,
-  SearchContext,
-  SeenViolation,
-  Strategy,
-} from '../strategies/strategy.js';
+import type { Conclusion, PlannedRun, SearchContext, SeenViolation, Strategy } from '../strategies/strategy.js';
 import type { HungRun } from './hung-runs.js';
 import { isConclusion } from './judge-seed.js';
-import { runPlan } from './run-plan.js';
+import { judgeProposals, type PlanJudge } from './judge-proposals.js';
+import { runPlan, type AttemptOptions } from './run-plan.js';
 import { runProbe } from './run-probe.js';
 import { SymptomSamples, type LastingSymptoms } from './symptom-samples.js';
 
@@ -89,7 +83,7 @@ export function probesOf(
 type SearchOptions = FuzzOptions &
   Pick<SearchContext, 'host' | 'reach' | 'seen'> &
   Pick<LastingSymptoms, 'isSample'> & {
-    /** Receives each run that has a question, whichever run the strategy returns. */
+    /** Receives each run that has a question, whichever run represents the seed. */
     readonly asking?: ScenarioRun[];
   };
 
@@ -131,7 +125,7 @@ export function searchSeed(
       return run;
     };
   const judgeWith =
-    (reach: ReachRecord | null): SearchContext['judge'] =>
+    (reach: ReachRecord | null): PlanJudge =>
     (plan, purpose = {}) => {
       const run = execute(purpose, reach);
       const attempt = purpose.liveness === false ? { plan, run: run(plan) } : judgePlan(plan, runnerOf(probes, run));
@@ -144,13 +138,12 @@ export function searchSeed(
     host: options.host,
     reach: options.reach,
     ...probes,
-    judge: judgeWith(options.reach),
     startSteering() {
       announce?.({ seed, isPartial: true });
       return options.announcesSteps === true ? announce : undefined;
     },
   };
-  const found = searchWith(strategy, context, judgeWith(null));
+  const found = searchWith(strategy, context, judgeWith(options.reach), judgeWith(null));
   // Only the runs that every campaign makes for this seed are a sample.
   if (options.warnings !== false && options.assignment === undefined) samples.finish();
   return found;
@@ -160,14 +153,15 @@ export function searchSeed(
 function searchWith(
   strategy: Strategy,
   context: SearchContext,
-  judgeFollowUp: SearchContext['judge'],
+  judge: PlanJudge,
+  judgeFollowUp: PlanJudge,
 ): readonly [Strategy, Attempt | Conclusion] {
-  const own = strategy.search(context);
-  const first = own ?? dense.search(context);
+  const own = judgeProposals(strategy, context, judge);
+  const first = own ?? judgeProposals(dense, context, judge)!;
   // Nobody judges the run of a follow-up, so it must have no fault that is on trial.
   if (!isConclusion(first) && first.run.verdict === 'ok' && !hasSafetyTrial(context.scenario, first.plan))
     for (const followUp of FOLLOW_UPS) {
-      const found = followUp.search({ ...context, judge: judgeFollowUp, passed: first });
+      const found = judgeProposals(followUp, { ...context, passed: first }, judgeFollowUp);
       if (found !== null) return [followUp, found];
     }
   return [own === null ? dense : strategy, first];

@@ -1,14 +1,14 @@
-import type { HostServices, RecordedViolation, RunResult } from '../../../engine/index.js';
+import type { Proposal, SeedTotals } from './proposal.js';
+import type { HostServices, NotChecked, RecordedViolation } from '../../../engine/index.js';
 import type { CheckCoverage } from '../../../harness/check/coverage.js';
-import type { Added, RunOptions, RunPlan, Scenario, ScenarioRun, Settings } from '../../../harness/index.js';
+import type { Added, RunPlan, Scenario, ScenarioRun, Settings } from '../../../harness/index.js';
 import type { Attempt } from '../../../harness/judge/judge-plan.js';
 import type { ReachRecord } from '../../../harness/reach/reach-record.js';
 import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
-import type { FaultOutcome } from '../fuzz/fault-tally.js';
 import type { RequestMatrix } from '../fuzz/request-matrix.js';
 
 /**
- * A way to search for a failure. It turns a seed into explicit plans, and has them judged.
+ * A way to search for a failure. It turns a seed into explicit plans, which `judgeProposals` runs and judges.
  *
  * A plan may depend on the scenario, the code, the seed, profiling runs with fixed seeds, and earlier runs of the
  * same seed.
@@ -26,11 +26,15 @@ export interface Strategy {
    */
   weight?(scenario: Scenario): number;
   /**
-   * Returns the first attempt that failed, or else the one that represents the seed in the campaign's totals. With
-   * null, the strategy has nothing to try, and the seed gets the plan of `dense`.
+   * Yields the runs of a seed, and receives each one that has not decided the seed. A strategy that steers its own runs
+   * returns their sum. If a strategy has nothing to try, the seed gets the plan of `dense`.
    */
-  search(context: SearchContext): Attempt | Conclusion | null;
+  propose(context: SearchContext): Proposals;
+  /** Lists what the runs of a seed that has passed could not show. */
+  limits?(context: SearchContext): readonly NotChecked[];
 }
+
+export type Proposals = Generator<Proposal, Conclusion | void, Attempt>;
 
 export interface SearchContext {
   readonly scenario: Scenario;
@@ -40,14 +44,12 @@ export interface SearchContext {
   /** The planted bug. It is part of the code, so a cache of profiling runs needs it in its key. */
   readonly bug: string | undefined;
   readonly host: HostServices;
-  /** The seed's reach. A strategy adds the runs that it makes without `judge`. */
+  /** The seed's reach. A strategy adds the runs that it steers. */
   readonly reach: ReachRecord;
-  /** The violations in the seed's runs. A strategy adds those of the runs that it makes without `judge` or `probe`. */
+  /** The violations in the seed's runs. Only the judge and the profiling runs add to them. */
   readonly seen: SeenViolation[];
   /** For a follow-up, the attempt that passed. */
   readonly passed?: Attempt;
-  /** Runs a plan, and returns the answer of `judgePlan`. The options are a `PURPOSE`, if it is no ordinary search. */
-  readonly judge: (plan: SwarmPlan, options?: AttemptOptions) => Attempt;
   /** Runs a plan with a fixed seed, and returns the run with its events. */
   readonly probe: (plan: SwarmPlan, hooks?: HostServices) => ScenarioRun;
   /**
@@ -65,15 +67,7 @@ export interface PlannedRun extends Added {
   readonly isPartial?: true;
 }
 
-export interface AttemptOptions extends Pick<
-  RunOptions,
-  'trace' | 'observer' | 'warnings' | 'corruptions' | 'usualRefusals' | 'continuesBriefly'
-> {
-  /** False for a run in which a stuck subject would mean nothing. Default: true. */
-  readonly liveness?: boolean;
-}
-
-/** A violation in any run of a seed. `judgeSeed` accounts for it, whichever run the strategy returns. */
+/** A violation in any run of a seed. `judgeSeed` accounts for it, whichever run represents the seed. */
 export interface SeenViolation extends Attempt {
   readonly violation: RecordedViolation;
   /** Makes the same run again. */
@@ -82,7 +76,7 @@ export interface SeenViolation extends Attempt {
   readonly ifRecurring: 'failure' | 'question' | 'warning' | 'cleared';
 }
 
-/** The result of a strategy that confirms its own failures. No follow-up comes after it. */
+/** The result of a seed with several short runs. No follow-up comes after it. */
 export interface Conclusion {
   readonly plan: SwarmPlan;
   readonly run: ScenarioRun | undefined;
@@ -91,6 +85,6 @@ export interface Conclusion {
   readonly coverage: readonly CheckCoverage[];
   /** Returns the seed's part of the request matrix, whose repros record the settings. */
   readonly matrix?: (settings: Settings) => RequestMatrix;
-  /** The seed's contribution to the totals of its campaign. With a run, only its faults count. */
-  readonly totals?: Pick<RunResult, 'events' | 'digest' | 'marks'> & { readonly faults: FaultOutcome };
+  /** With a run, only its faults count. */
+  readonly totals?: SeedTotals;
 }

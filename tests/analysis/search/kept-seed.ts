@@ -7,6 +7,11 @@ import plans from './kept-plans.json' with { type: 'json' };
 export function fuzzKeptSeed(scenario: Scenario, seed: string): SeedOutcome {
   const added = plans[`${scenario.name} ${seed}`];
   if (added === undefined) throw new Error(`kept-plans.json lacks seed ${seed} of ${scenario.name}`);
-  const strategy = { name: 'kept', search: ({ judge }) => judge(planOf(scenario, added)) };
+  const strategy = {
+    name: 'kept',
+    *propose() {
+      yield { plan: planOf(scenario, added) };
+    },
+  };
   return fuzzSeed(scenario, seed, { settings: {}, assignment: { strategy, turn: 0 } });
 }

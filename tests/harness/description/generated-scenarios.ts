@@ -124,18 +124,21 @@ export const PLANNING_STRATEGIES = STRATEGIES.filter(({ name }) => name !== 'sel
 /** Returns the plans that a strategy proposes for its first seeds, without running them. */
 export function plansOf(scenario, strategy, seeds) {
   const plans = [];
-  const search = (context) => {
-    const passed = context.judge(NO_ADDITIONS, { liveness: false });
-    const judge = (plan) => (plans.push(plan), { plan, run: { ...passed.run, verdict: 'ok', violations: [] } });
+  function* propose(context) {
+    const { run } = yield { plan: NO_ADDITIONS, checks: 'safety' };
     // `phases` makes its own runs, so it only shows whether it applies.
-    for (const turn of indices(strategy.name === 'phases' ? 1 : seeds))
-      if (strategy.search({ ...context, seed: String(turn + 1), turn, judge }) === null) plans.push(null);
-    return passed;
-  };
+    for (const turn of indices(strategy.name === 'phases' ? 1 : seeds)) {
+      const earlier = plans.length;
+      const proposals = strategy.propose({ ...context, seed: String(turn + 1), turn });
+      let next = proposals.next();
+      for (; !next.done; next = proposals.next({ run })) plans.push(next.value.plan);
+      if (plans.length === earlier && next.value === undefined) plans.push(null);
+    }
+  }
   fuzzSeed(scenario, '1', {
     settings: {},
     warnings: false,
-    assignment: { strategy: { name: 'law', search }, turn: 0 },
+    assignment: { strategy: { name: 'law', propose }, turn: 0 },
   });
   return plans;
 }

@@ -164,7 +164,12 @@ describe('all commands agree', () => {
     const agree = (excusable, seed, bug) => {
       const { scenario } = excusable;
       const plan = planOf(scenario, excusable.added);
-      const strategy = { name: 'any', search: ({ judge }) => judge(plan) };
+      const strategy = {
+        name: 'any',
+        *propose() {
+          yield { plan: plan };
+        },
+      };
       const { verdict } = fuzzSeed(scenario, seed, { settings: {}, bug, assignment: { strategy, turn: 0 } });
       verdicts.add(verdict);
       const answers = {

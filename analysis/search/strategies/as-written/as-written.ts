@@ -7,5 +7,7 @@ export const asWritten: Strategy = {
   name: AS_WRITTEN,
   plan: () => NO_ADDITIONS,
   weight: () => 0,
-  search: ({ judge }) => judge(NO_ADDITIONS),
+  *propose() {
+    yield { plan: NO_ADDITIONS };
+  },
 };

@@ -20,7 +20,7 @@ const RELEASES = 3;
 export const barrier: Strategy = {
   name: 'barrier',
   weight: (scenario) => weightFor(scenario, { handlers: 0, programs: 2, peers: 1 }),
-  search(context) {
+  *propose(context) {
     const { scenario, seed, turn } = context;
     const { points, timers, begin, settled, roundTrip } = observe(context);
     const { isService } = nodeKindOf(scenario.protocol);
@@ -28,7 +28,7 @@ export const barrier: Strategy = {
     const held = points
       .filter((point) => mayBeHeld(point) && isService?.(point.node!.nodes[0]!) !== true)
       .toSorted((a, b) => a.times.length - b.times.length);
-    if (held.length === 0) return null;
+    if (held.length === 0) return;
     const batches = held.flatMap((_, i) => (i % POINTS_PER_RUN === 0 ? [held.slice(i, i + POINTS_PER_RUN)] : []));
     const batch = caseAt(batches, turn);
     const at = batch.every(({ isSteady }) => isSteady) ? settled : begin;
@@ -46,7 +46,7 @@ export const barrier: Strategy = {
         return { do: 'link', ...links, rule: { hold: true }, at: first, for: every - 1, every, times: RELEASES };
       }),
     );
-    return context.judge(aimedPlan(context, faults, Math.max(...faults.map((fault) => fault.at!)) + RELEASES * every));
+    yield { plan: aimedPlan(context, faults, Math.max(...faults.map((fault) => fault.at!)) + RELEASES * every) };
   },
 };
 

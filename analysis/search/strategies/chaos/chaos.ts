@@ -19,10 +19,10 @@ export const chaos: Strategy = {
     clustersOf(scenario).length > 0
       ? weightFor(scenario, { handlers: 1, programs: 1, peers: 3, handlerCluster: 3 })
       : 0,
-  search(context) {
+  *propose(context) {
     const { scenario, seed } = context;
     const clusters = clustersOf(scenario);
-    if (clusters.length === 0) return null;
+    if (clusters.length === 0) return;
     const random = new PlanRandom(seed);
     const { nodes, families } = random.pick(clusters);
     const { timers, points, begin, roundTrip } = observe(context);
@@ -36,9 +36,8 @@ export const chaos: Strategy = {
     // On a connection, loss only causes retransmissions, whose back-off outlasts the fault.
     const mayLose = nodeKindOf(protocol).declaresMessages && trafficOf({ ...scenario, protocol }).isDatagram;
     const faults = upheavals({ random, nodes, families, labels, begin, end, period, roundTrip, mayLose });
-    return faults.length === 0
-      ? null
-      : context.judge(aimedPlan(context, faults, end, drawLoad(random, scenario, period, roundTrip)));
+    if (faults.length === 0) return;
+    yield { plan: aimedPlan(context, faults, end, drawLoad(random, scenario, period, roundTrip)) };
   },
 };
 

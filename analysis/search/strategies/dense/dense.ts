@@ -11,7 +11,9 @@ export const dense = {
   plan: densePlan,
   weight: (scenario) =>
     weightFor(scenario, { handlers: 6, programs: 3, peers: 6, cluster: asksForMore(scenario) ? 12 : 4 }),
-  search: ({ scenario, seed, judge }) => judge(densePlan(scenario, seed)),
+  *propose({ scenario, seed }) {
+    yield { plan: densePlan(scenario, seed) };
+  },
 } satisfies Strategy;
 
 /** True if the scenario asks for faults that the other strategies do not draw. */

@@ -2,23 +2,16 @@ import { familyOf } from '../../../../engine/faults/fault.js';
 import { historyCheckOf } from '../../../../harness/history/history-checks.js';
 import type { ScenarioRun } from '../../../../harness/index.js';
 import { beforeFinalReads } from '../../../../harness/description/final-reads.js';
-import { PURPOSE } from '../../../../harness/run/purpose.js';
 import { atFullLength, type SwarmPlan } from '../../../../harness/swarm/swarm-plan.js';
 import type { Strategy } from '../strategy.js';
 
 export const endAtCrash: Strategy = {
   name: 'end-at-crash',
-  search({ passed, judge }) {
+  *propose({ passed }) {
     const plan = endingAtCrash(passed!.run, passed!.plan);
-    const attempt = plan && judge(plan, PURPOSE.safety);
-    return attempt && violatesHistoryCheck(attempt.run) ? attempt : null;
+    if (plan !== null) yield { plan, checks: 'history', isExtra: true };
   },
 };
-
-/** Other checks may expect the time for recovery that this strategy removes. */
-function violatesHistoryCheck({ result, judgement }: ScenarioRun): boolean {
-  return result.violations.length === 0 && judgement?.verdict === 'violation';
-}
 
 /**
  * Returns a second plan for a run that passed, or null if none is needed. Final reads cannot see that a crash lost a

@@ -1,5 +1,5 @@
 import type { Fault } from '../../../../engine/index.js';
-import type { Attempt } from '../../../../harness/judge/judge-plan.js';
+import type { SwarmPlan } from '../../../../harness/swarm/swarm-plan.js';
 import { allowedEverywhere } from '../../../../harness/swarm/allowed-faults.js';
 import { withConditions } from '../additions/conditions.js';
 import { faultPeriodOf } from '../../../../harness/swarm/plan-frame.js';
@@ -15,7 +15,7 @@ const FAILURES_MAX = 3;
  * Makes the disks slower than the network, and cuts the power of several nodes as one of them sends a message or records
  * a mark. A node that answers before its write is durable has then been believed, and still loses the write.
  */
-export function losePendingWrites({ scenario, seed, judge }: SearchContext, seen: Observation): Attempt | null {
+export function losePendingWrites({ scenario, seed }: SearchContext, seen: Observation): SwarmPlan | null {
   const points = seen.points.filter(({ node, outage }) => node?.families.includes('crash') === true && !outage);
   if (points.length === 0 || !allowedEverywhere(scenario).disk) return null;
   const random = new PlanRandom(seed);
@@ -35,5 +35,5 @@ export function losePendingWrites({ scenario, seed, judge }: SearchContext, seen
   const disk = { syncLatency: { uniform: [roundTrip, 2 * roundTrip] } } as const;
   const added = { faults: withinFaultsMax(scenario, faults), disk };
   const end = begin + count * slot;
-  return judge(planOf(scenario, withConditions(scenario, seed, added, end), scenario.clients && end + 1));
+  return planOf(scenario, withConditions(scenario, seed, added, end), scenario.clients && end + 1);
 }

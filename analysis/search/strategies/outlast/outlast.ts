@@ -22,7 +22,7 @@ const OPERATIONS = 40;
 export const outlast: Strategy = {
   name: 'outlast',
   weight: (scenario) => weightFor(scenario, { handlers: 1, programs: 3, peers: 1, libraries: 1, cluster: 0 }),
-  search(context) {
+  *propose(context) {
     const { scenario, seed, turn } = context;
     const seen = observe(context);
     const random = new PlanRandom(seed);
@@ -46,12 +46,12 @@ export const outlast: Strategy = {
         .filter(({ families }) => families.includes('link'))
         .flatMap(({ node }) => linkOutages(node, at, length).map((faults) => ({ faults, length }))),
     );
-    if (plain.length === 0) return null;
+    if (plain.length === 0) return;
     const { faults, length } = caseAt([...plain, ...rarer], turn);
     const end = at + length + instant;
     const isLonger = end > faultPeriodOf(scenario).last;
     const think = { uniform: [0, Math.ceil((2 * length) / OPERATIONS)] } as const;
-    return context.judge(aimedPlan(context, faults, end, isLonger ? { think } : undefined));
+    yield { plan: aimedPlan(context, faults, end, isLonger ? { think } : undefined) };
   },
 };
 

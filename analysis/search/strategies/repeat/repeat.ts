@@ -18,12 +18,12 @@ const POINTS_PER_RUN = 3;
 export const repeat: Strategy = {
   name: 'repeat',
   weight: (scenario) => weightFor(scenario, { handlers: 0, programs: 2, peers: 1 }),
-  search(context) {
+  *propose(context) {
     const { scenario, seed, turn } = context;
     const seen = observe(context);
     const aims = seen.points.filter(({ isSteady }) => isSteady).flatMap((point) => aimsAt(scenario, point));
     const batches = batchesOf(aims.filter(isRepeatable));
-    if (batches.length === 0) return null;
+    if (batches.length === 0) return;
     const batch = caseAt(batches, turn);
     const wanted = TIMES[Math.floor(turn / batches.length) % TIMES.length]!;
     const random = new PlanRandom(seed);
@@ -42,7 +42,7 @@ export const repeat: Strategy = {
       end += Math.max(duration, Math.floor(Math.min(room, times * (2 * gap + duration + 4 * seen.roundTrip))));
       return { ...faultOf(aim, { from, until: end - duration }, duration), times };
     });
-    return context.judge(aimedPlan(context, faults, end));
+    yield { plan: aimedPlan(context, faults, end) };
   },
 };
 

@@ -3,10 +3,12 @@ import type { HostServices } from '../../../../engine/index.js';
 import type { Experiments } from '../../../../harness/check/check.js';
 import { experimentsOf } from '../../../../harness/check/checks.js';
 import type { Scenario } from '../../../../harness/index.js';
-import type { Strategy } from '../strategy.js';
+import type { Conclusion, SearchContext, Strategy } from '../strategy.js';
 
 /** All of a check's `experiments`. The harness may not import the search, so it declares only its own part. */
-export interface ExperimentSearch extends Experiments, Pick<Strategy, 'search'> {
+export interface ExperimentSearch extends Experiments {
+  /** Makes the experiments of a seed. The check steers them, because each depends on the replies to the earlier ones. */
+  search(context: SearchContext): Conclusion;
   /** Lists the seeds that are most likely to show a repro's failure again after an edit. */
   relatedSeeds(repro: Repro, host: HostServices): string[];
 }
@@ -19,5 +21,8 @@ export function experimentSearchOf(scenario: Scenario): ExperimentSearch | undef
 export const selfModel: Strategy = {
   name: 'self-model',
   weight: () => 0,
-  search: (context) => experimentSearchOf(context.scenario)?.search(context) ?? null,
+  // oxlint-disable-next-line require-yield
+  *propose(context) {
+    return experimentSearchOf(context.scenario)?.search(context);
+  },
 };

@@ -1,19 +1,16 @@
 import { partsOf } from '../../../../engine/layout/parts-of.js';
 import type { Scenario } from '../../../../harness/index.js';
-import { PURPOSE } from '../../../../harness/run/purpose.js';
 import { fastClientLinks } from '../dense/focus.js';
 import type { SwarmPlan } from '../../../../harness/swarm/swarm-plan.js';
 import type { Strategy } from '../strategy.js';
-import { isSafety } from '../../../../harness/check/liveness.js';
 import { addsFaults } from '../../../../harness/swarm/adds-faults.js';
 
 export const spreadCalls: Strategy = {
   name: 'spread-calls',
-  search({ scenario, passed, judge }) {
+  *propose({ scenario, passed }) {
     const plan = withSpreadCalls(scenario, passed!.plan);
-    const attempt = plan && judge(plan, PURPOSE.safety);
     // The scenario's time limits were not chosen for spread calls.
-    return attempt?.run.violations.some(isSafety) === true ? attempt : null;
+    if (plan !== null) yield { plan, checks: 'safety', isExtra: true };
   },
 };
 

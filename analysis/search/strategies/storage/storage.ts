@@ -4,8 +4,7 @@ import type { OpeningPhase } from '../../../../engine/index.js';
 import { FAILED_SYNC_MARK, RESTART_DELAY } from '../../../../engine/nodes/disk-syncs.js';
 import { serversOf } from '../../../../harness/description/peers.js';
 import { descriptionOf } from '../../../../harness/description/system-description.js';
-import type { Scenario } from '../../../../harness/index.js';
-import type { Attempt } from '../../../../harness/judge/judge-plan.js';
+import type { Scenario, ScenarioRun } from '../../../../harness/index.js';
 import {
   CRASH_EFFECTS,
   hasSafetyTrial,
@@ -24,7 +23,7 @@ import { observe } from '../probes/observe.js';
 import { drawTimeout } from '../probes/reaction-times.js';
 import { mostlyReads } from '../request-weights.js';
 import { drawSmallEnvironment } from '../small-environment.js';
-import type { SearchContext, Strategy } from '../strategy.js';
+import type { Proposals, SearchContext, Strategy } from '../strategy.js';
 import { weightFor } from '../weight-for.js';
 import { maintenanceOf } from './maintenance.js';
 import { storageFaults } from './storage-faults.js';
@@ -44,12 +43,13 @@ export const storage: Strategy = {
       return weightFor(scenario, { handlers: 12, programs: 2, peers: 2, cluster: 10 });
     return maintenanceOf(scenario).length > 0 ? 3 : 0;
   },
-  search(context) {
+  *propose(context) {
     const trial = trialOf(context);
     const plan = storagePlan(context, trial);
-    if (plan === null) return null;
-    const attempt = context.judge(plan);
-    return (trial && attempt.run.trial && failureWithout(context, trial, plan)) ?? attempt;
+    if (plan === null) return;
+    const { run } = yield { plan };
+    if (trial && run.trial && isOnTrial(trial, context.scenario, plan))
+      yield* milderPlans(context.scenario, trial, plan);
   },
 };
 
@@ -131,27 +131,22 @@ function withFixedEnd(scenario: Scenario, plan: SwarmPlan): SwarmPlan {
  * Looks for the same failure without the fault on trial. A crash without it draws other survivors, so the milder plan may
  * have passed for that reason alone. Here the crashes lose all unsynced writes, or none.
  */
-function failureWithout(context: SearchContext, trial: TrialFault, plan: SwarmPlan): Attempt | undefined {
-  for (const milder of milderPlans(context, trial, plan)) {
-    const attempt = context.judge(milder);
-    if (attempt.run.verdict === 'violation' || attempt.run.trial !== undefined) return attempt;
+function* milderPlans(scenario: Scenario, trial: TrialFault, plan: SwarmPlan): Proposals {
+  if (trial === 'failedSyncs') {
+    const { run } = yield { plan, checks: 'none', isExtra: true };
+    yield { plan: withCrashesForFailures(scenario, plan, run), isExtra: true };
+    return;
   }
-  return undefined;
-}
-
-function milderPlans(context: SearchContext, trial: TrialFault, plan: SwarmPlan): SwarmPlan[] {
-  if (!isOnTrial(trial, context.scenario, plan)) return [];
-  if (trial === 'failedSyncs') return [withCrashesForFailures(context, plan)];
   const milder = withoutStorageFault(trial, plan);
-  return (['lost', 'kept'] as const).map((unsynced) => {
+  for (const unsynced of ['lost', 'kept'] as const) {
     const faults = milder.added.faults!.map((fault) => (fault.do === 'crash' ? { ...fault, unsynced } : fault));
-    return { ...milder, added: { ...milder.added, faults } };
-  });
+    yield { plan: { ...milder, added: { ...milder.added, faults } }, isExtra: true };
+  }
 }
 
 /** Replaces each failed sync by a crash at the same moment, because the halt that follows it is a crash too. */
-function withCrashesForFailures({ scenario, judge }: SearchContext, plan: SwarmPlan): SwarmPlan {
-  const events = judge(plan, { trace: 'events' }).run.trial?.run.result.trace?.events(['mark']) ?? [];
+function withCrashesForFailures(scenario: Scenario, plan: SwarmPlan, { trial }: ScenarioRun): SwarmPlan {
+  const events = trial?.run.result.trace?.events(['mark']) ?? [];
   const crashes = [...events]
     .filter(({ name }) => name === FAILED_SYNC_MARK)
     .map(({ node, time }) => targeted({ do: 'crash', target: node!, at: time, for: RESTART_DELAY }));

@@ -1,4 +1,3 @@
-import { withLimits } from '../../../../harness/judge/judge-plan.js';
 import { PlanRandom } from '../../../../harness/swarm/plan-random.js';
 import type { Strategy } from '../strategy.js';
 import { weightFor } from '../weight-for.js';
@@ -19,11 +18,11 @@ const CROWD = 24;
 export const sweep: Strategy = {
   name: 'sweep',
   weight: (scenario) => weightFor(scenario, { handlers: 1, programs: 3, peers: 2, libraries: 1, cluster: 0 }),
-  search(context) {
+  *propose(context) {
     const { scenario, seed, turn } = context;
     const seen = observe(context);
     const aims = diagonal(seen.points.map((point) => aimsAt(scenario, point)));
-    if (aims.length === 0) return null;
+    if (aims.length === 0) return;
     const random = new PlanRandom(seed);
     const { last } = faultPeriodOf(scenario);
     const pass = Math.floor(turn / aims.length);
@@ -45,9 +44,9 @@ export const sweep: Strategy = {
     if (pass % 2 === 1) end = Math.max(end, add(aims[(turn + (pass - 1) / 2) % aims.length]!, nth + 1, end + slack));
     if (outage !== undefined) end = Math.max(end, outage.at! + outage.for!);
     const isCrowded = end <= seen.settled + 2 * slack && random.chance(0.4);
-    const attempt = context.judge(aimedPlan(context, faults, end, isCrowded ? { extraClients: CROWD } : undefined));
-    return withLimits(attempt, limitsOfProbes(context));
+    yield { plan: aimedPlan(context, faults, end, isCrowded ? { extraClients: CROWD } : undefined) };
   },
+  limits: limitsOfProbes,
 };
 
 /** Lists all items so that neighbours differ in both their row and their column. */

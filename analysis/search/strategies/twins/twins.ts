@@ -5,7 +5,6 @@ import { targetOf, targeted } from '../../../../engine/faults/target-key.js';
 import { UsageError, type Fault, type Micros, type NotChecked } from '../../../../engine/index.js';
 import { protocolOfNode } from '../../../../engine/layout/parts-of.js';
 import type { Scenario } from '../../../../harness/index.js';
-import { withLimits } from '../../../../harness/judge/judge-plan.js';
 import { clientsOf } from '../../../../harness/run/run.js';
 import { editAdvice } from '../../../../harness/wording/edit-advice.js';
 import { nodesOf } from '../../../../harness/schema/scenario.js';
@@ -36,7 +35,10 @@ export const twins = {
   name: 'twins',
   plan: twinsPlan,
   weight: (scenario) => (clustersOf(scenario).length > 0 ? 15 : 0),
-  search: ({ scenario, seed, judge }) => withLimits(judge(twinsPlan(scenario, seed)), limitsOf(scenario)),
+  *propose({ scenario, seed }) {
+    yield { plan: twinsPlan(scenario, seed) };
+  },
+  limits: ({ scenario }) => limitsOf(scenario),
 } satisfies Strategy;
 
 function limitsOf(scenario: Scenario): NotChecked[] {

@@ -6,5 +6,7 @@ export const uniform: Strategy = {
   name: 'uniform',
   plan: uniformPlan,
   weight: () => 0,
-  search: ({ scenario, seed, judge }) => judge(uniformPlan(scenario, seed)),
+  *propose({ scenario, seed }) {
+    yield { plan: uniformPlan(scenario, seed) };
+  },
 };

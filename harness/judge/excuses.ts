@@ -30,19 +30,26 @@ import {
   withoutOutage,
 } from './outages.js';
 
-/** A way in which a plan can ask more of a system than its scenario does. */
-interface Excuse {
+/** Something on which a correct design may rely, and which a plan of the fuzzer can break. */
+interface DesignAssumption {
   readonly name: string;
-  readonly applies: (facts: ExcuseFacts) => boolean;
+  /** Returns the plan without the breach. */
   readonly milder: (facts: ExcuseFacts) => SwarmPlan;
+  readonly reasons: readonly Reason[];
   /**
-   * Set if the excuse would apply to its own milder plan, which therefore gets none. If that plan fails too, the next
-   * excuse is tried.
+   * Set if a reason would also apply to the milder plan, which therefore gets no excuse. If that plan fails too, the
+   * next reason is tried.
    */
   readonly isLastChance?: true;
   /** Set for a fault that a correct system may assume away, so that any kind of failure can be due to it. */
   readonly coversSafety?: true;
 }
+
+/** A reason to think that a system relies on an assumption, and that its failure is therefore excused. */
+type Reason = Notice & {
+  readonly name: string;
+  readonly applies: (facts: ExcuseFacts) => boolean;
+};
 
 /** An excuse gives a line for `not checked`, or adds a warning to the run of its milder plan. */
 type Notice =
@@ -52,98 +59,114 @@ type Notice =
 /** The number of served operations that show that service is normal again. */
 const NORMAL_SERVICE_MIN = 20;
 
-/** The first excuse that applies is taken. The page "Liveness" has the same table, with the same names. */
-export const EXCUSES: readonly (Excuse & Notice)[] = [
+/** The page "Liveness" has the same table, with the same names. */
+export const DESIGN_ASSUMPTIONS: readonly DesignAssumption[] = [
   {
-    name: 'denied outage',
-    // Only a plan that was stored before the setting was added has such an outage.
-    applies: (facts) => hasOutage(facts) && declaredPermanent(facts.scenario) === false,
+    name: 'Needed nodes return',
     milder: withoutOutage,
-    notChecked: () => ({ check: "the plan's permanent outage", reason: 'the scenario has permanent: false' }),
+    reasons: [
+      {
+        name: 'denied outage',
+        // Only a plan that was stored before the setting was added has such an outage.
+        applies: (facts) => hasOutage(facts) && declaredPermanent(facts.scenario) === false,
+        notChecked: () => ({ check: "the plan's permanent outage", reason: 'the scenario has permanent: false' }),
+      },
+      {
+        name: 'lost voters',
+        // Two of five nodes are a minority, but if three nodes vote and two only learn, they can be most of the voters.
+        applies: (facts) => hasOutage(facts) && facts.run.result.recovery?.lacksVoters === true,
+        notChecked: () => ({ check: 'some permanent outages', reason: 'they left no majority of the voters' }),
+      },
+      {
+        name: 'sole server',
+        applies: (facts) => hasUnclaimedOutage(facts) && hasLostSoleServer(facts),
+        notChecked: ({ scenario, profile }) => ({
+          check: `service while ${profile(findSoleServer)} stays down`,
+          reason:
+            `only ${profile(findSoleServer)} serves requests, and the other nodes use no timer or clock to notice that it is down` +
+            editAdvice(scenario, '; to require a failover, set swarm.permanent: true'),
+        }),
+      },
+      {
+        name: 'lost duty',
+        // Two of six nodes are a minority, but not if they are two of the three acceptors.
+        applies: (facts) => lostDutyOf(facts) !== undefined,
+        notChecked: (facts) => lostDutyNotice(facts.scenario, lostDutyOf(facts)!),
+      },
+      {
+        name: 'partial outage',
+        // Service was late while the clients waited for something that the outage took away, such as a shard.
+        applies: (facts) => hasUnclaimedOutage(facts) && hasCause(facts, SERVICE_CAUSES.partialOutage),
+        notChecked: ({ scenario }) => partialOutages(scenario),
+      },
+      { name: 'undeclared voters', applies: mayLackUnknownVoters, warn: withVotersWarning },
+      { name: 'unclaimed outage', applies: hasFailedTrial, warn: withOutageWarning },
+    ],
   },
   {
-    name: 'lost voters',
-    // Two of five nodes are a minority, but if three nodes vote and two only learn, they can be most of the voters.
-    applies: (facts) => hasOutage(facts) && facts.run.result.recovery?.lacksVoters === true,
-    milder: withoutOutage,
-    notChecked: () => ({ check: 'some permanent outages', reason: 'they left no majority of the voters' }),
-  },
-  { name: 'undeclared voters', applies: mayLackUnknownVoters, milder: withoutOutage, warn: withVotersWarning },
-  {
-    name: 'sole server',
-    applies: (facts) => hasUnclaimedOutage(facts) && hasLostSoleServer(facts),
-    milder: withoutOutage,
-    notChecked: ({ scenario, profile }) => ({
-      check: `service while ${profile(findSoleServer)} stays down`,
-      reason:
-        `only ${profile(findSoleServer)} serves requests, and the other nodes use no timer or clock to notice that it is down` +
-        editAdvice(scenario, '; to require a failover, set swarm.permanent: true'),
-    }),
-  },
-  {
-    name: 'lost duty',
-    // Two of six nodes are a minority, but not if they are two of the three acceptors.
-    applies: (facts) => lostDutyOf(facts) !== undefined,
-    milder: withoutOutage,
-    notChecked: (facts) => lostDutyNotice(facts.scenario, lostDutyOf(facts)!),
-  },
-  {
-    name: 'partial outage',
-    // Service was late while the clients waited for something that the outage took away, such as a shard.
-    applies: (facts) => hasUnclaimedOutage(facts) && hasCause(facts, SERVICE_CAUSES.partialOutage),
-    milder: withoutOutage,
-    notChecked: ({ scenario }) => partialOutages(scenario),
-  },
-  {
-    name: 'backlog',
-    // The limit does not allow for the backlog that another load leaves.
-    applies: (facts) => isLateUnderOtherLoad(facts) && mayHaveBacklog(facts),
+    name: 'Limits suit the written load',
     milder: withOwnWorkload,
-    notChecked: () => ({
-      check: 'the time limit of progress under other loads',
-      reason: "a run with a changed workload recovered late, so the scenario's own workload decided",
-    }),
+    reasons: [
+      {
+        name: 'backlog',
+        // The limit does not allow for the backlog that another load leaves.
+        applies: (facts) => isLateUnderOtherLoad(facts) && mayHaveBacklog(facts),
+        notChecked: () => ({
+          check: 'the time limit of progress under other loads',
+          reason: "a run with a changed workload recovered late, so the scenario's own workload decided",
+        }),
+      },
+      {
+        name: 'other load',
+        applies: (facts) => isLateUnderOtherLoad(facts) && hasLimitForOwnLoad(facts),
+        warn: withLoadWarning,
+      },
+    ],
   },
   {
-    name: 'deaf node',
-    // Clients can spend the whole limit waiting for the deaf node, which is no fault of the others.
-    applies: (facts) => hasCause(facts, SERVICE_CAUSES.late) && mayAskDeafNode(facts),
+    name: 'Clients ask nodes that hear',
     milder: ({ plan }) => withClients(plan, { ...plan.added.clients, target: { nodes: { not: deafNodeOf(plan)! } } }),
-    notChecked: () => ({
-      check: 'the time limit of progress for clients of a deaf node',
-      reason: 'a run recovered late, so clients that avoid that node decided',
-    }),
+    reasons: [
+      {
+        name: 'deaf node',
+        // Clients can spend the whole limit waiting for the deaf node, which is no fault of the others.
+        applies: (facts) => hasCause(facts, SERVICE_CAUSES.late) && mayAskDeafNode(facts),
+        notChecked: () => ({
+          check: 'the time limit of progress for clients of a deaf node',
+          reason: 'a run recovered late, so clients that avoid that node decided',
+        }),
+      },
+    ],
   },
   {
-    name: 'long outage',
-    // The limits were chosen for shorter runs, and an exponential back-off can last as long again as the outage.
-    applies: (facts) => mayRecoverLater(facts) && faultsEndOf(facts) > faultPeriodOf(facts.scenario).last,
+    name: 'Limits suit the written length',
     milder: withTwiceTheTime,
-    notChecked: ({ scenario, run }) => ({
-      check: `the time limit of ${run.violations[0]!.property} after long outages`,
-      reason: `a run that outlasted "until" recovered late${editAdvice(scenario, '; raise "until" to enforce the limit')}`,
-    }),
     isLastChance: true,
+    reasons: [
+      {
+        name: 'long outage',
+        // The limits were chosen for shorter runs, and an exponential back-off can last as long again as the outage.
+        applies: (facts) => mayRecoverLater(facts) && faultsEndOf(facts) > faultPeriodOf(facts.scenario).last,
+        notChecked: ({ scenario, run }) => ({
+          check: `the time limit of ${run.violations[0]!.property} after long outages`,
+          reason: `a run that outlasted "until" recovered late${editAdvice(scenario, '; raise "until" to enforce the limit')}`,
+        }),
+      },
+    ],
   },
-  { name: 'unclaimed outage', applies: hasFailedTrial, milder: withoutOutage, warn: withOutageWarning },
-  {
-    name: 'other load',
-    applies: (facts) => isLateUnderOtherLoad(facts) && hasLimitForOwnLoad(facts),
-    milder: withOwnWorkload,
-    warn: withLoadWarning,
-  },
-  { name: 'unclaimed failed sync', ...storageTrial('failedSyncs'), coversSafety: true },
-  { name: 'unclaimed reordering', ...storageTrial('reorderedWrites'), coversSafety: true },
-  { name: 'unclaimed tearing', ...storageTrial('tornWrites'), coversSafety: true },
-  { name: 'unclaimed slow sync', ...storageTrial('slowSyncs') },
+  { name: 'Syncs succeed', ...storageTrial('failedSyncs', 'unclaimed failed sync'), coversSafety: true },
+  { name: 'Writes keep their order', ...storageTrial('reorderedWrites', 'unclaimed reordering'), coversSafety: true },
+  { name: 'Writes are atomic', ...storageTrial('tornWrites', 'unclaimed tearing'), coversSafety: true },
+  { name: 'Syncs are quick', ...storageTrial('slowSyncs', 'unclaimed slow sync') },
 ];
 
-function storageTrial(fault: TrialFault): Pick<Excuse, 'applies' | 'milder'> & Notice {
-  return {
+function storageTrial(fault: TrialFault, name: string): Pick<DesignAssumption, 'milder' | 'reasons'> {
+  const reason: Reason = {
+    name,
     applies: (facts) => isOnTrial(fault, facts.scenario, facts.plan) && isConfirmed(facts),
-    milder: ({ plan }) => withoutStorageFault(fault, plan),
     warn: (failed, passed) => withStorageWarning(fault, failed, passed),
   };
+  return { milder: ({ plan }) => withoutStorageFault(fault, plan), reasons: [reason] };
 }
 
 function isLateUnderOtherLoad(facts: ExcuseFacts): boolean {

@@ -3,8 +3,14 @@ import { optional } from '../check/coverage.js';
 import { isSafety } from '../check/liveness.js';
 import type { ScenarioRun } from '../check/scenario-run.js';
 import type { SwarmPlan } from '../swarm/swarm-plan.js';
-import { EXCUSES } from './excuses.js';
+import { DESIGN_ASSUMPTIONS } from './excuses.js';
 import type { JudgedSystem } from './profile.js';
+
+const REASONS = DESIGN_ASSUMPTIONS.flatMap(({ reasons, ...assumption }) =>
+  reasons.map((reason) => ({ ...assumption, ...reason })),
+);
+/** A reason that is certain comes before one that leaves a question or a warning. */
+const EXCUSES = REASONS.toSorted((a, b) => Number('warn' in a) - Number('warn' in b));
 
 /** A plan and its run. */
 export interface Attempt {

@@ -4,7 +4,7 @@ import { additionsIn } from '../../../analysis/diagnosis/repro/judge-repro.js';
 import { isPermanentCrash, kindOf } from '../../../engine/faults/fault.js';
 import { descriptionOf } from '../../../harness/description/system-description.js';
 import { runScenario } from '../../../harness/index.js';
-import { EXCUSES } from '../../../harness/judge/excuses.js';
+import { DESIGN_ASSUMPTIONS } from '../../../harness/judge/excuses.js';
 import { lengthFor } from '../../../harness/swarm/plan-frame.js';
 import { mainGaps } from '../../../analysis/report/main-gaps.js';
 import { omittedSearch } from '../../../analysis/search/fuzz/omitted-search.js';
@@ -131,8 +131,7 @@ describe('in every milder plan', () => {
     const run = execute(plan);
     const timeline = ({ result }) => scenario.faults.map((written) => periodsOf(written, result.struckFaults));
     // Only a plan with a deaf node can have that excuse, and it changes only the clients.
-    const milderPlans = EXCUSES.filter(({ name }) => name !== 'deaf node').map(({ name, milder }) => [milder, name]);
-    for (const [milder, name] of new Map(milderPlans))
+    for (const { milder, name } of DESIGN_ASSUMPTIONS.filter(({ reasons }) => reasons[0].name !== 'deaf node'))
       expect(timeline(execute(milder({ scenario, plan, run }))), name).toEqual(timeline(run));
   }
 

@@ -167,7 +167,7 @@ describe('all commands agree', () => {
       const strategy = {
         name: 'any',
         *propose() {
-          yield { plan: plan };
+          yield { plan };
         },
       };
       const { verdict } = fuzzSeed(scenario, seed, { settings: {}, bug, assignment: { strategy, turn: 0 } });

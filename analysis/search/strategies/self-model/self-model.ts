@@ -21,7 +21,6 @@ export function experimentSearchOf(scenario: Scenario): ExperimentSearch | undef
 export const selfModel: Strategy = {
   name: 'self-model',
   weight: () => 0,
-  // oxlint-disable-next-line require-yield
   *propose(context) {
     return experimentSearchOf(context.scenario)?.search(context);
   },

@@ -36,9 +36,9 @@ export function hasFailedTrial(facts: ExcuseFacts): boolean {
 
 /** Nodes that are alike must survive the loss of a minority. In other systems, only the author knows. */
 function isLossUnclear({ scenario, run, profile }: ExcuseFacts): boolean {
-  const { showsDuties, timeline, outages } = descriptionOf(scenario);
+  const { showsDuties, timeline } = descriptionOf(scenario);
   if (timeline.hasLastingFault || mayNeedParticularNode(scenario, run)) return true;
-  if (!showsDuties) return outages.mode === 'trial' && !declaresLeader(scenario);
+  if (!showsDuties) return !declaresLeader(scenario);
   const { groups, unclear } = profile(findDuties);
   const hasSeveralDuties = groups.filter(({ length }) => length > 1).length > 1;
   return hasSeveralDuties || lostNodesOf(run).some((node) => unclear.includes(node));

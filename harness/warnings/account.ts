@@ -87,7 +87,7 @@ function accountForWork(ended: EndedRun): RunEvidence {
   const mayFail = failsIfStuck && judged.violations.length === 0;
   return {
     ...judged,
-    ...(mayFail && { defects: findDefects(judged, warnings, liveness, findings) }),
+    ...(mayFail && { defects: findDefects({ ...ended, run: judged }, warnings, liveness, findings) }),
     ...accounts,
     ...(liveness.traffic && { stallTraffic: liveness.traffic }),
     warnings,

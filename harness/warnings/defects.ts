@@ -1,5 +1,5 @@
 import type { PartySilence } from '../../engine/clients/operation-ledger.js';
-import type { Violation } from '../../engine/index.js';
+import type { Micros, RunResult, Violation } from '../../engine/index.js';
 import { isServed, TIMED_OUT } from '../../engine/operations/is-served.js';
 import type { JudgedRun } from '../check/scenario-run.js';
 import { descriptionOf } from '../description/system-description.js';
@@ -11,6 +11,7 @@ import type { SubjectResult } from '../liveness/unserved-subject.js';
 import type { Scenario } from '../schema/scenario.js';
 import { asViolation, STUCK, warningKindOf, type Warning, type WarningKind } from '../wording/warning.js';
 import type { Findings } from './find-warnings.js';
+import type { EndedRun } from './follow-up.js';
 import { EXEMPTION_ADVICE, warningOf } from './liveness-report.js';
 import { beforeFinalReads } from '../description/final-reads.js';
 
@@ -34,13 +35,16 @@ export function stuckRuleOf({ expects }: Scenario): { failsIfStuck: boolean } {
  * @param findings undefined if the continuation has followed only the unserved subjects
  */
 export function findDefects(
-  run: JudgedRun,
+  { run, repetitions }: Pick<EndedRun, 'run' | 'repetitions'>,
   warnings: readonly Warning[],
   { subjects }: Liveness,
   findings: Findings | undefined,
 ): Violation[] {
   const stuck = subjects.filter((subject) => isNeverServed(subject, run)).map(stuckViolation);
-  const unanswered = findings === undefined || findings.outstanding.hasActiveFault ? [] : waitsIn(warnings, findings);
+  const unanswered =
+    findings === undefined || findings.outstanding.hasActiveFault
+      ? []
+      : waitsIn(warnings, { ...findings, repetitions });
   const chatter = warnings.filter(({ kind }) => kind === 'chatter').map(asViolation);
   // A hang has a source line, and so says more, unless the scenario has asked for `progress` by name.
   const ofService = run.scenario.progress === undefined ? [unanswered, stuck] : [stuck, unanswered];
@@ -76,7 +80,9 @@ function exemptionDetails(line: string | undefined): Pick<Violation, 'details'> 
   return line === undefined ? {} : { details: [EXEMPTION_ADVICE, line] };
 }
 
-function waitsIn(warnings: readonly Warning[], findings: Findings): Violation[] {
+type Evidence = Findings & Pick<EndedRun, 'repetitions'>;
+
+function waitsIn(warnings: readonly Warning[], findings: Evidence): Violation[] {
   const { scenario } = findings.run;
   return warnings.flatMap((warning) => {
     const request = unansweredRequest(warning, findings);
@@ -87,7 +93,7 @@ function waitsIn(warnings: readonly Warning[], findings: Findings): Violation[] 
 }
 
 /** Returns the request of the workload that a warning shows to be unanswered for good, if there is one. */
-function unansweredRequest({ kind, node }: Warning, findings: Findings): string | undefined {
+function unansweredRequest({ kind, node }: Warning, findings: Evidence): string | undefined {
   const { run, outstanding, trouble } = findings;
   if (kind === 'stall')
     return outstanding.silences(trouble).find((silence) => silence.party === node && isForGood(silence, findings))
@@ -105,27 +111,34 @@ function unansweredRequest({ kind, node }: Warning, findings: Findings): string 
 }
 
 /** True if a party's requests time out, and either no node answers them, or only a node that should has fallen silent. */
-function isForGood(silence: PartySilence, { run, trouble, probes, outstanding }: Findings): boolean {
+function isForGood(silence: PartySilence, evidence: Evidence): boolean {
+  const { run, trouble, probes, outstanding } = evidence;
   const { request, party, attempts } = silence;
   const last = trouble.unknown.findLast((one) => one.request === request && [one.node, one.client].includes(party));
   // An operation that succeeds at another node leaves no unknown outcome.
   const isRetried = Boolean(run.scenario.clients?.retry) && (last?.endedAt ?? -1) < silence.since;
   if (!(isRetried || last?.error === TIMED_OUT) || answersTooLate(run)) return false;
-  if (probes.servedAt.has(request)) return isDeadNode(silence, run);
+  if (probes.servedAt.has(request)) return isDeadNode(silence, evidence);
   if (!outstanding.isLossy) return attempts >= FAILURES_MIN;
   // The attempts are spread over the clients and the requests, so a silence of the whole system counts as one.
   return (probes.servedAt.size === 0 ? Math.max(attempts, probes.completed) : attempts) >= VAIN_ATTEMPTS_MIN;
 }
 
 /**
- * True for a node that used to answer, and has fallen silent while its peers take turns in answering. A former leader may
- * ignore clients by design, and so may a node that is no longer a member.
+ * True for a node that used to answer and has fallen silent, in a system whose nodes take turns in answering. A former
+ * leader may ignore clients by design, and so may a node that is no longer a member.
  */
-function isDeadNode(silence: PartySilence, { scenario, result }: JudgedRun): boolean {
+function isDeadNode(silence: PartySilence, { run: { scenario, result }, repetitions }: Evidence): boolean {
   const { request, isClient, hasAnswered, attempts, since } = silence;
   if (isClient || !hasAnswered || attempts < FAILURES_MIN) return false;
   if ((scenario.membership ?? scenario.standby) !== undefined) return false;
-  const from = Math.max(since, result.quietSince);
-  const answers = result.history.filter((event) => event.f === request && event.time > from && isServed(event));
+  if (takeTurns(result, request, Math.max(since, result.quietSince))) return true;
+  // If only one node is left, a run without faults shows whether it should have been alone.
+  const healthy = { until: scenario.until, clientsStop: undefined };
+  return repetitions.undisturbed(healthy, (aftermath) => takeTurns(aftermath.result, request, 0)) === true;
+}
+
+function takeTurns({ history }: RunResult, request: string, from: Micros): boolean {
+  const answers = history.filter((event) => event.f === request && event.time > from && isServed(event));
   return answers.filter(({ node }, i) => i > 0 && node !== answers[i - 1]!.node).length >= ALTERNATIONS_MIN;
 }

@@ -98,6 +98,26 @@ it.each([false, true])('a server that has stopped among others is named (retry: 
   expect(openRun(scenario(more), { seed: '1' }).finish().violations).toEqual(violations);
 });
 
+describe('a single server that still answers', () => {
+  const twoStop = { options: { sleepS: NEVER }, nodes: 3, faults: [{ ...faults[0], target: ['n2', 'n3'] }] };
+
+  it('does not hide that the others have stopped', () => {
+    expect(kinds(twoStop)).toContain('strict/stall');
+  });
+
+  it('is enough if it has taken over as the only server', () => {
+    const get = (node, { ref }) => {
+      const server = node.wall() < seconds(2) ? 'n2' : 'n1';
+      if (node.id === server) node.reply(ref, null);
+    };
+    const { verdict, warnings } = run({ ...twoStop, protocol: { ...sleepy, onRequest: { get } } });
+    expect([verdict, warnings.map(({ message }) => message)]).toEqual([
+      'ok',
+      expect.arrayContaining([expect.stringMatching(/n2 stopped serving/)]),
+    ]);
+  });
+});
+
 it('a stopped server can be explained', async () => {
   const more = { options: { sleepS: NEVER }, nodes: 3, faults };
   const { message, keySteps } = await chainOf(scenario(more), outcome(more).repro);

@@ -9,8 +9,6 @@ import { realScreen } from '../../analysis/report/text/real-screen.js';
 import type { CommandContext } from './context.js';
 import { EXIT, type ExitCode } from './exit.js';
 
-const STATUS = { confirmed: EXIT.violation, 'not-reproduced': EXIT.ok, inconclusive: EXIT.undecided } as const;
-
 interface RealFlags {
   readonly set?: Settings;
   readonly runs: number;
@@ -48,5 +46,5 @@ export async function replayReal(file: string, flags: RealFlags, context: Comman
   });
   terminal.settle();
   terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : realScreen(report, terminal));
-  return STATUS[report.verdict];
+  return report.verdict === 'confirmed' ? EXIT.violation : EXIT.undecided;
 }

@@ -32,7 +32,12 @@ async function violates(file: string, text: string): Promise<boolean> {
     expect(status, stderr).toBe(0);
     return readFileSync(place.path(file), 'utf8').includes('BROKEN');
   }
-  const { status, stderr } = await place.run(file.endsWith('.json') ? ['replay', file, '--runs', '1'] : ['run', file]);
+  if (file.endsWith('.json')) {
+    const { failure } = JSON.parse((await place.run(['replay', file, '--runs', '1', '--json'])).stdout);
+    expect(['there', 'gone']).toContain(failure);
+    return failure === 'there';
+  }
+  const { status, stderr } = await place.run(['run', file]);
   expect([0, 1], stderr).toContain(status);
   return status === 1;
 }

@@ -70,7 +70,7 @@ it('a trace replays cleanly after its invariant was reworded', async () => {
   const trace = readTrace(readFileSync(place.path('run.jsonl'), 'utf8').split('\n'));
   expect(trace.events.at(-1)).toMatchObject({ kind: 'violation', why: 'too many pings' });
   expect(await replay(writeEdited({ ...trace, header: { ...trace.header, file: 'after.ts' } }))).toMatchObject({
-    status: 0,
+    status: 1,
     same: true,
     digest: trace.footer.digest,
     run: { violations: [{ message: 'the node received more than 2 pings' }] },

@@ -3,7 +3,7 @@ import type { RealAttempt, RealReport } from '../json/real-report.js';
 import { many, paragraph, prose, wrapped } from './layout.js';
 import type { Terminal } from './terminal.js';
 
-const SIGNS = { confirmed: ['✗', 'red'], 'not-reproduced': ['✓', 'green'], inconclusive: ['?', 'magenta'] } as const;
+const SIGNS = { confirmed: ['✗', 'red'], 'not-reproduced': ['?', 'magenta'], inconclusive: ['?', 'magenta'] } as const;
 const OUTCOME_LABELS = { same: 'failed', different: 'other', undecided: 'undecided' } as const;
 
 /** Formats the result of `replay --real`. */

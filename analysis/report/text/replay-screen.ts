@@ -14,27 +14,36 @@ import { replayOutcome, type ReplayOutcome } from '../replay-outcome.js';
 /** The message for each outcome. The first difference, if any, is appended to it. */
 const SENTENCES: Readonly<Record<ReplayOutcome, string>> = {
   same: 'identical to the recorded run',
+  sameFailure: 'identical to the recorded run, which has a violation',
+  sameUndecided: 'identical to the recorded run, which is undecided',
   different: 'the run differs from the trace',
   earlierTrace: "undecided: the trace was recorded under earlier rules, and today's give another run",
   earlierRepro: `undecided: the saved run passes, but ${NO_EVIDENCE_OF_FIX}`,
   there: 'the failure still occurs',
   another: 'a different failure occurs',
-  gone: 'the failure is gone from this one run',
+  gone: 'undecided: the failure is gone from this one run, but only a search can confirm a fix',
+  passes: 'the run passes, and the repro names no failure',
   hidden: 'undecided: the saved run passes, but a gap could hide the failure',
   saved: 'identical to the saved run: the digests match',
   undecided: 'undecided: this run does not show whether the failure is gone',
+};
+
+const REMEDIES: Readonly<Partial<Record<ReplayOutcome, string>>> = {
+  earlierRepro: EARLIER_RULES_ADVICE,
+  gone: 'replay without --runs 1 and --break-at',
 };
 
 /** Formats the verdict of a replay that no search has followed. */
 export function oneRunLines(report: ReplayReport, terminal: Terminal): string[] {
   const { difference, verdict } = report;
   const outcome = replayOutcome(report);
-  const isInconclusive = ['undecided', 'hidden', 'earlierRepro'].includes(outcome);
+  const isInconclusive = ['undecided', 'hidden', 'earlierRepro', 'gone'].includes(outcome);
   const says =
     difference === null || isInconclusive ? SENTENCES[outcome] : `${SENTENCES[outcome]}: ${legible(difference)}`;
   const aims = outcome === 'hidden' ? report.run.notChecked.filter((gap) => isUntestedAim(gap, 'run')) : [];
   const gaps = legibleReport([...aims, ...(report.notChecked ?? [])]);
-  const advice = outcome === 'earlierRepro' ? prose('to decide', EARLIER_RULES_ADVICE, terminal) : [];
+  const remedy = REMEDIES[outcome];
+  const advice = remedy === undefined ? [] : prose('to decide', remedy, terminal);
   return [...verdictLines([verdict, says], terminal), ...uncheckedLines(gaps, terminal), ...advice];
 }
 

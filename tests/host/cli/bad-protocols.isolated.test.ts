@@ -150,7 +150,7 @@ describe('misbehaving protocols', () => {
     expect(plain.stdout).toContain(
       'volatile state must be plain data, but contains a cycle, or nesting deeper than 100 at last.a',
     );
-    expect((await place.run(['replay', 'cycle.jsonl'])).status).toBe(0);
+    expect((await place.run(['replay', 'cycle.jsonl'])).status).toBe(1);
   });
 
   it('that loop in a schedule of phases get a repro with its steps', async () => {

@@ -87,7 +87,7 @@ describe('replay --break-at', () => {
     expect(stderr).toMatch(
       /splitbrain: (suspect|key step).*stored.*\nsplitbrain: pausing before forgetful's \S+ at n1/,
     );
-    expect(status).toBe(0);
+    expect(status).toBe(1);
   });
 
   it("pauses before the step's handler, on the main thread and without the watchdog", () => {
@@ -107,7 +107,7 @@ describe('replay --break-at', () => {
     expect(stderr).toMatch(
       /pausing before toy's onMessage\.Ping at n\d \(event \d+\)\n(paused in beforeHandler \n)+paused in Ping 10\n/,
     );
-    expect(status).toBe(0);
+    expect(status).toBe(1);
   });
 });
 

@@ -163,7 +163,7 @@ describe('splitbrain explore', () => {
     const { status, stdout } = await place.run(['replay']);
     expect([status, stdout]).toEqual([1, expect.stringMatching(/a fair run repeats events[^]* 0 faults/)]);
     place.write('deaf.ts', toyScenario({ more }));
-    expect((await place.run(['replay', '--runs', '1'])).status).toBe(0);
+    expect((await place.run(['replay', '--runs', '1'])).status).toBe(3);
     const searched = await place.run(['replay', '--runs', '41']);
     expect([searched.status, searched.stdout]).toEqual([3, expect.stringContaining('run explore again')]);
   });

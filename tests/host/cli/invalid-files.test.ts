@@ -55,7 +55,7 @@ describe('traces', () => {
   ])('with %s are read', async (_, change) => {
     place.write('changed.jsonl', change(lines.join('\n')));
     const { status, stdout } = await place.run(['replay', 'changed.jsonl']);
-    expect([status, stdout]).toEqual([0, expect.stringContaining('identical to the recorded run')]);
+    expect([status, stdout]).toEqual([1, expect.stringContaining('identical to the recorded run')]);
   });
   it('that no longer match report the first differing event', async () => {
     // The scenario changes after the trace is recorded.
@@ -71,7 +71,7 @@ describe('traces', () => {
     ]);
   });
   it('are read from standard input', async () => {
-    expect((await place.run(['replay', '-'], { input: lines.join('\n') })).status).toBe(0);
+    expect((await place.run(['replay', '-'], { input: lines.join('\n') })).status).toBe(1);
   });
 });
 

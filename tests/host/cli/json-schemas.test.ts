@@ -128,7 +128,7 @@ describe('real outputs', () => {
     const { online, events, reproduce } = report as Extract<z.infer<typeof runOutputShape>, { kind: 'scenario' }>;
     expect(online).toMatchObject({ refuted: { property: 'linearizable', event: events }, untilUs: 1_500_000 });
     expect(reproduce).toMatch(/ --online$/);
-    expect(await output('replay', ['replay', 'v.jsonl'], 0)).toMatchObject({ same: true, run: { online } });
+    expect(await output('replay', ['replay', 'v.jsonl'], 1)).toMatchObject({ same: true, run: { online } });
     const judged = (await output('check', ['check', 'v.edn', '--model', 'kv'], 1)) as { violations: unknown[] };
     expect(judged.violations).toHaveLength(1);
   });

@@ -84,7 +84,7 @@ describe('a scenario that shows a planted bug', () => {
   it('records the bug in traces and in repros from fuzz', async () => {
     expect((await place.run(['run', 'raft/bug-stale-read', '--trace', 'bug.jsonl'])).status).toBe(1);
     const replayed = await place.run(['replay', 'bug.jsonl', '--json']);
-    expect([replayed.status, JSON.parse(replayed.stdout)]).toMatchObject([0, { run: { bug: 'reads-local' } }]);
+    expect([replayed.status, JSON.parse(replayed.stdout)]).toMatchObject([1, { run: { bug: 'reads-local' } }]);
     const fuzzed = await place.run(['fuzz', 'raft/bug-stale-read', '--runs', '1', '--workers', '1', '--json']);
     expect([fuzzed.status, JSON.parse(fuzzed.stdout)]).toMatchObject([1, { bug: 'reads-local' }]);
   });

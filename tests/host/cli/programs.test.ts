@@ -45,7 +45,7 @@ describe('a failure that fuzz finds', () => {
     const { status, stdout } = await place.run(['replay', 'run.jsonl']);
     expect(stdout).toContain('identical to the recorded run');
     expect(stdout).toContain(PRINTED);
-    expect(status).toBe(0);
+    expect(status).toBe(1);
   });
 
   it.each(['mermaid', 'perfetto', 'shiviz', 'itf'])('keeps its output in the %s export', async (format) => {

@@ -39,13 +39,13 @@ describe('the saved run of a repro', () => {
     [
       'no longer fails',
       { property: 'Election Safety' },
-      0,
+      3,
       'gone',
-      '✓ the failure is gone from this one run: the repro expects a violation',
+      '? undecided: the failure is gone from this one run',
     ],
     ['fails differently', { ...stale, property: 'Log Matching' }, 1, 'another', '✗ a different failure occurs: '],
     ['names no property and fails', { bug: 'reads-local' }, 1, 'there', '✗ the failure still occurs'],
-    ['names no property and passes', {}, 0, 'gone', '✓ the failure is gone'],
+    ['names no property and passes', {}, 0, 'gone', '✓ the run passes'],
     ['was saved from a passing run', { digest: 'b3a1d879810a4c71' }, 0, 'gone', '✓ identical to the saved run'],
     [
       'ends undecided',
@@ -61,7 +61,7 @@ describe('the saved run of a repro', () => {
       'there',
       '✗ the failure',
     ],
-    ['hits the violation that its scenario expects', careless, 0, 'gone', '✓ the failure is gone'],
+    ['hits the violation that its scenario expects', careless, 0, 'gone', '✓ the run passes'],
   ])('that %s is reported in the output and the exit status', async (_, fields, status, failure, says) => {
     const file = repro(fields);
     const replayed = await place.run(['replay', file, '--runs', '1']);

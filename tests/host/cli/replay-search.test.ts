@@ -65,7 +65,7 @@ describe('after an edit that fixes nothing', () => {
   it('a variation fails although the saved run passes, and its repro fails too', async () => {
     writeRepro();
     expect(await reportOf('replay repro.json')).toMatchObject({ status: 1, same: true });
-    expect(await reportOf(`replay repro.json ${NARROWER} --runs 1`)).toMatchObject({ status: 0, failure: 'gone' });
+    expect(await reportOf(`replay repro.json ${NARROWER} --runs 1`)).toMatchObject({ status: 3, failure: 'gone' });
     const report = await reportOf(`replay repro.json ${NARROWER}`);
     expect(report).toMatchObject({ status: 1, failure: 'there', run: { verdict: 'ok' }, search: { seeds: 0 } });
     const again = await reportOf(`replay ${report.search.failures[0].repro}`);
@@ -130,19 +130,19 @@ describe('a property that was not checked', () => {
   });
 
   it.each([
-    ['linearizable', `${FIX} ${LEVEL}=sequential`, '?'],
-    ['sequential', `${FIX} ${LEVEL}=linearizable`, '✓'],
-    ['linearizable', '--set options.refuses=true', '?'],
-    ['linearizable', '--set options.refusesWrites=true', '?'],
-    ['no-exceptions', '--set options.refusesWrites=true', '?'],
-    ['no-exceptions', '--set options.refuses=true', '?'],
-    ['no-exceptions', FIX, '✓'],
-    ['strict/timeout', '--set options.refuses=true', '?'],
-    ['strict/timeout', FIX, '✓'],
-  ])('one run for %s with %s gets %s', async (property, flags, sign) => {
+    ['linearizable', `${FIX} ${LEVEL}=sequential`, false],
+    ['sequential', `${FIX} ${LEVEL}=linearizable`, true],
+    ['linearizable', '--set options.refuses=true', false],
+    ['linearizable', '--set options.refusesWrites=true', false],
+    ['no-exceptions', '--set options.refusesWrites=true', false],
+    ['no-exceptions', '--set options.refuses=true', false],
+    ['no-exceptions', FIX, true],
+    ['strict/timeout', '--set options.refuses=true', false],
+    ['strict/timeout', FIX, true],
+  ])('one run for %s with %s is undecided, and calls the failure gone from it: %s', async (property, flags, isGone) => {
     writeRepro({ property });
     const { text } = await textOf(`replay repro.json ${flags} --runs 1`);
-    expect(text.match(/[✓✗!?]/g)).toEqual([sign]);
+    expect([text.match(/[✓✗!?]/g), text.includes('gone from this one run')]).toEqual([['?'], isGone]);
   });
 });
 
@@ -188,9 +188,11 @@ describe('after a fix', () => {
     writeRepro({ overrides: { 'net.loss n1>n4 Old#2': 0 } });
     const command = `replay repro.json ${FIX} --runs 1`;
     const { text } = await textOf(command);
-    expect(text).toMatch(/^✓ the failure is gone/);
+    expect(text).toMatch(/^\? undecided: the failure is gone/);
     expect(text).not.toMatch(/latency|override/);
-    expect((await textOf(`${command} --full`)).text).toMatch(/^✓ the failure is gone.*latency.*the override/);
+    expect((await textOf(`${command} --full`)).text).toMatch(
+      /^\? undecided: the failure is gone.*latency.*the override/,
+    );
     expect((await reportOf(command)).run.notes).toEqual([expect.stringContaining('the override')]);
   });
 

@@ -74,7 +74,7 @@ describe('a file without a base', () => {
   );
 
   it('may be a trace', async () => {
-    for (const place of [other, empty]) expect((await place.run(['replay', project.path('run.jsonl')])).status).toBe(0);
+    for (const place of [other, empty]) expect((await place.run(['replay', project.path('run.jsonl')])).status).toBe(1);
     await other.run(['export', project.path('run.jsonl'), '--to', 'repro', '--out', 'of-trace.json']);
     await expectFailure(namesake, other.path('of-trace.json'));
   });
@@ -82,6 +82,6 @@ describe('a file without a base', () => {
   it('opens if its path leads to a single scenario that has been renamed', async () => {
     other.write('stray.json', withoutBase());
     const { status, stderr } = await other.run(['replay', 'stray.json', '--runs', '1']);
-    expect([status, stderr]).toEqual([0, expect.stringMatching(/"relay".*"another"/)]);
+    expect([status, stderr]).toEqual([3, expect.stringMatching(/"relay".*"another"/)]);
   });
 });

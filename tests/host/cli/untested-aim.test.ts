@@ -139,7 +139,10 @@ describe('an ordinary gap keeps its ✓', () => {
   writeScenario('ordinary', { ...MEMBERSHIP, bug: 'harmless', notChecked: { results: 'every reply is the same' } });
   writeScenario('unasked', { membership: MEMBERSHIP.membership });
 
-  it.each([...RUNS, ...SEARCHES, EXPLORE])('in %s', async (command) => {
+  // One replayed run never gets a ✓.
+  const commands = [...RUNS, ...SEARCHES, EXPLORE].filter((command) => !command.endsWith('--runs 1'));
+
+  it.each(commands)('in %s', async (command) => {
     expect(await outputOf(command, 'ordinary')).toMatch(/^✓/);
   });
 

@@ -46,7 +46,7 @@ describe('a failure that only earlier rules allow', () => {
 
   it('is gone once the user has followed the advice', async () => {
     place.write('current.json', JSON.stringify({ ...JSON.parse(read('repro.json')), runtimeVersion: RUNTIME_VERSION }));
-    expect(await jsonOf('replay', 'current.json', '--runs', '1')).toMatchObject({ status: 0, failure: 'gone' });
+    expect(await jsonOf('replay', 'current.json', '--runs', '1')).toMatchObject({ status: 3, failure: 'gone' });
   });
 
   it.each(['explain', 'shrink'])('leaves %s undecided', async (command) => {

@@ -126,8 +126,8 @@ describe('replay --real', () => {
       processes: { app: 'app.cjs', c1: 'client.mjs' },
     });
     const control = await place.run(['replay', 'repro.json', '--real', '-n', '1', '--set', 'options.FIXED=true']);
-    expect(control.stdout).toContain('✓ test   not reproduced');
-    expect(control.status).toBe(0);
+    expect(control.stdout).toContain('? test   not reproduced');
+    expect(control.status).toBe(3);
   });
 
   it('does not confirm a failure that only the simulator has, nor mistake another exception for it', async () => {
@@ -135,7 +135,7 @@ describe('replay --real', () => {
     const program = `if (process.cwd() === '/data') throw new Error('simulated');
       if (process.env.ALSO === 'true') throw new RangeError('real');`;
     writeRepro({ app: program }, { env: { ALSO: false } }, 'no-exceptions');
-    expect(await replayReal()).toMatchObject({ status: 0, verdict: 'not-reproduced', failsInSimulation: true });
+    expect(await replayReal()).toMatchObject({ status: 3, verdict: 'not-reproduced', failsInSimulation: true });
     expect(await replayReal('--set', 'options.ALSO=true')).toMatchObject({
       status: 3,
       verdict: 'inconclusive',
@@ -228,7 +228,7 @@ describe('replay --real', () => {
     expect(await replayReal()).toMatchObject({ verdict: 'confirmed' });
     const fix = ['--set', 'options.FIXED=true'];
     expect(await replayReal(...fix)).toMatchObject({ verdict: 'not-reproduced', failsInSimulation: false });
-    expect((await place.run(['replay', 'repro.json', ...fix, '-n', '1', '--trace', 'fixed.jsonl'])).status).toBe(0);
+    expect((await place.run(['replay', 'repro.json', ...fix, '-n', '1', '--trace', 'fixed.jsonl'])).status).toBe(3);
     expect((await place.run(['replay', 'fixed.jsonl'])).status).toBe(0);
   });
 

@@ -11,6 +11,11 @@ export interface GivenStateHooks<P> {
   readonly example?: object;
   /** Returns each reason why no run could have led to these states. They are reported as violations at time 0. */
   impossibility?(nodes: readonly PicturedNode<P>[]): readonly ImpossibleState[] | ImpossibleState | null | undefined;
+  /**
+   * Describes the events without which a possible state is unreachable, although it does not show them, such as the election
+   * of a later leader. Returns whole sentences, or undefined if the state needs no such events.
+   */
+  unseenEvents?(nodes: readonly PicturedNode<P>[]): string | undefined;
 }
 
 /** A short way to write each node's state on one line. */
@@ -42,8 +47,8 @@ export interface ExpandedState<P> {
   /** A sentence that tells the user which values were chosen for the omitted ones, if those are not the usual defaults. */
   readonly assumption?: string;
   /**
-   * The same lines with other choices for the omitted values. If this state is impossible, the first possible alternative
-   * replaces it. A generator avoids computing the others.
+   * The same lines with other choices for the omitted values. If this state is impossible or needs unseen events, the first
+   * better alternative replaces it. A generator avoids computing the others.
    */
   readonly alternatives?: Iterable<ExpandedState<P>>;
 }
@@ -63,6 +68,8 @@ export interface GivenState {
   /** The first of `violations`, or null if the state may be possible. */
   readonly impossibility: ImpossibleState | null;
   readonly violations?: readonly ImpossibleState[];
+  /** See `GivenStateHooks.unseenEvents`. */
+  readonly unseenEvents?: string;
   /** See `ExpandedState.assumption`. */
   readonly assumption?: string;
 }

@@ -164,6 +164,8 @@ export interface TraceHeader {
   readonly state?: string;
   /** A sentence about the values that were chosen for those that `state` omits. */
   readonly stateAssumption?: string;
+  /** The events that `state` needs, but does not show. */
+  readonly stateUnseenEvents?: string;
   /** The log entries that make `state` impossible. The first entry of a log has the index 1. */
   readonly stateConflicts?: readonly { readonly node: string; readonly index: number }[];
   /**

@@ -45,13 +45,14 @@ export function traceHeader(run: ScenarioRun, settings: Settings, level: TraceLe
 function stateFields({
   state,
   givenState,
-}: Scenario): Pick<TraceHeader, 'state' | 'stateAssumption' | 'stateConflicts'> {
+}: Scenario): Pick<TraceHeader, 'state' | 'stateAssumption' | 'stateUnseenEvents' | 'stateConflicts'> {
   if (givenState === undefined) return {};
-  const { assumption, violations = [] } = givenState;
+  const { assumption, unseenEvents, violations = [] } = givenState;
   const conflicts = violations.flatMap(({ entries = [] }) => entries);
   return {
     state: stateText(state!),
     ...(assumption !== undefined && { stateAssumption: assumption }),
+    ...(unseenEvents !== undefined && { stateUnseenEvents: unseenEvents }),
     ...(conflicts.length > 0 && { stateConflicts: conflicts }),
   };
 }

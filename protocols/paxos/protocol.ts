@@ -7,7 +7,7 @@ import { onAlive, onAliveTimer, watchPeers } from './distinguished.js';
 import { paxosInvariants } from './invariants.js';
 import { learn, onPhase2b } from './learner.js';
 import { onForward, onNack, onPhase1b, onPropose, onRetry, resumeGivenBallot } from './proposer.js';
-import { paxosImpossibility } from './given-state/impossibility.js';
+import { paxosImpossibility, paxosUnseenEvents } from './given-state/impossibility.js';
 import { paxosNotation } from './given-state/notation.js';
 import { acceptorsOf, type Paxos } from './shape.js';
 
@@ -103,6 +103,7 @@ export const paxos = defineProtocol<Paxos>({
     notation: paxosNotation,
     example: { acceptor: { maxBal: { number: 1, node: 'n1' }, maxVBal: { number: 1, node: 'n1' } } },
     impossibility: paxosImpossibility,
+    unseenEvents: paxosUnseenEvents,
   },
   invariants: paxosInvariants,
   bugs: paxosBugs,

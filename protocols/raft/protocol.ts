@@ -15,7 +15,7 @@ import { onStart } from './restart.js';
 import type { Raft } from './shape.js';
 import { onInstallSnapshot } from './snapshot.js';
 import { onTimeoutNow, onTransferLeadership } from './transfer.js';
-import { raftImpossibility } from './given-state/impossibility.js';
+import { raftImpossibility, raftUnseenEvents } from './given-state/impossibility.js';
 import { raftNotation } from './given-state/notation.js';
 
 export type * from './shape.js';
@@ -207,6 +207,7 @@ export const raft = defineProtocol<Raft>({
       snapshot: { lastIncludedIndex: 1, lastIncludedTerm: 1, configuration: null, machine: null },
     },
     impossibility: raftImpossibility,
+    unseenEvents: raftUnseenEvents,
   },
   invariants: raftInvariants,
   bugs: raftBugs,

@@ -25,7 +25,7 @@ import {
   sendAckLeader,
   updateCurrentEpoch,
 } from './synchronization.js';
-import { zabImpossibility } from './given-state/impossibility.js';
+import { zabImpossibility, zabUnseenEvents } from './given-state/impossibility.js';
 import { zabNotation } from './given-state/notation.js';
 
 export type { Zab, ZabBug, ZabOptions } from './shape.js';
@@ -178,6 +178,7 @@ export const zab = defineProtocol<Zab>({
       },
     },
     impossibility: zabImpossibility,
+    unseenEvents: zabUnseenEvents,
   },
   invariants: zabInvariants,
   bugs: zabBugs,

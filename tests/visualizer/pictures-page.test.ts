@@ -92,7 +92,7 @@ describe.skipIf(browserMissing)('pictures', () => {
     await page.getByRole('alert').getByText('line 1: expected a term').waitFor();
     await page.getByLabel('State at time 0').fill('A: 1 2:<&\nB: 1\nC: 1');
     await click('restart with these settings');
-    await page.getByText('The run starts from the given state').waitFor();
+    await page.getByText('This state is possible').waitFor();
     expect(decodeURIComponent(page.url())).toContain('set.state=A: 1 2:<&\nB: 1');
     const [stage, table] = [String(await saved('stage as SVG')), String(await saved('table as SVG'))];
     for (const svg of [stage, table]) {

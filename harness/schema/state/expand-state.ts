@@ -17,9 +17,13 @@ type StateFields = Pick<ScenarioData, 'givenState' | 'options'>;
 type Line = StateLine & { readonly isDown: boolean };
 
 /** The nodes' states after one choice of the values that the lines omit. */
-interface Completion extends Pick<ExpandedState<never>, 'assumption'> {
+interface Completion extends Pick<ExpandedState<never>, 'assumption'>, Findings {
   readonly nodes: GivenState['nodes'];
   readonly options?: Record<string, Plain>;
+}
+
+/** The results of the protocol's rules. Only a state without violations can have unseen events. */
+interface Findings extends Pick<GivenState, 'unseenEvents'> {
   readonly violations: readonly ImpossibleState[];
 }
 
@@ -60,12 +64,12 @@ function expand(written: readonly WrittenNode[], data: ScenarioData, protocol: A
   }
   const members = ids.filter((id) => data.standby?.includes(id) !== true || written.some((node) => node.id === id));
   const inNotation = nodes.size < written.length ? members.filter((id) => !nodes.has(id)) : [];
-  const judge = (all: GivenState['nodes']): readonly ImpossibleState[] =>
-    isOneCluster ? violationsOf(all, members, protocol) : [];
+  const judge = (all: GivenState['nodes']): Findings =>
+    isOneCluster ? findingsOn(all, members, protocol) : { violations: [] };
   const lines = inNotation.map((id) => lineOf(id, written));
   const complete = ({ nodes: states, options, assumption }: ExpandedState<never>): Completion => {
     const all = new Map([...nodes, ...lines.map((line, i) => [line.id, nodeOf(line, states[i]!, protocol)] as const)]);
-    return { nodes: all, violations: judge(all), ...definedFields({ options, assumption }, ['options', 'assumption']) };
+    return { nodes: all, ...judge(all), ...definedFields({ options, assumption }, ['options', 'assumption']) };
   };
   const expanded = lines.length === 0 ? { nodes: [] } : protocol.givenState!.notation!.expand(lines);
   const { options, ...chosen } = bestCompletion(expanded as ExpandedState<never>, complete);
@@ -76,23 +80,26 @@ function expand(written: readonly WrittenNode[], data: ScenarioData, protocol: A
 }
 
 /**
- * Returns the first completion that is possible. If there is none, the one with the fewest violations shows those that no
- * choice avoids.
+ * Returns the first completion that is possible, preferably without unseen events. If there is none, the one with the fewest
+ * violations shows those that no choice avoids.
  *
- * @throws StateError if there are too many alternatives to try them all
+ * @throws StateError if there are too many alternatives to find a possible one
  */
 function bestCompletion(
   expanded: ExpandedState<never>,
   complete: (state: ExpandedState<never>) => Completion,
 ): Completion {
+  const isPlausible = ({ violations, unseenEvents }: Completion): boolean =>
+    violations.length === 0 && unseenEvents === undefined;
   let best = complete(expanded);
-  if (best.violations.length === 0) return best;
+  if (isPlausible(best)) return best;
   let tried = 0;
   for (const alternative of expanded.alternatives ?? []) {
     const completion = complete(alternative);
-    if (completion.violations.length === 0) return completion;
+    if (isPlausible(completion)) return completion;
     if (completion.violations.length < best.violations.length) best = completion;
     if (++tried < ALTERNATIVES_MAX) continue;
+    if (best.violations.length === 0) break;
     const message = `the lines omit too much to decide whether the state is possible; give more of its terms or epochs, or correct this: ${best.violations[0]!.message}`;
     throw new StateError({ path: ['state'], message });
   }
@@ -119,15 +126,13 @@ function nodeOf(
   return { durable: { ...(protocol.durable() as object), ...durable }, volatile, isDown };
 }
 
-function violationsOf(
-  nodes: GivenState['nodes'],
-  members: readonly string[],
-  protocol: AnyProtocol,
-): readonly ImpossibleState[] {
+function findingsOn(nodes: GivenState['nodes'], members: readonly string[], protocol: AnyProtocol): Findings {
   const pictured = members.map((id) => ({
     id: id as NodeId,
     durable: nodes.get(id)?.durable ?? (protocol.durable() as object),
     volatile: { ...(protocol.volatile() as object), ...nodes.get(id)?.volatile },
   }));
-  return [protocol.givenState?.impossibility?.(pictured as never) ?? []].flat();
+  const violations = [protocol.givenState?.impossibility?.(pictured as never) ?? []].flat();
+  const unseenEvents = violations.length === 0 ? protocol.givenState?.unseenEvents?.(pictured as never) : undefined;
+  return { violations, ...(unseenEvents !== undefined && { unseenEvents }) };
 }

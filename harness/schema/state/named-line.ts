@@ -16,12 +16,20 @@ const BEGINNINGS = [
   String.raw`(?<name>[a-z]+\d+|[a-z])${REMARK}(?: += | *[,;]| )`,
 ].map((beginning) => new RegExp(`^${beginning}(?<rest>.*)$`, 'is'));
 
+/** The label of one part of a figure, such as `(e)`. */
+const LABEL = /^\s*\(?\w+\)\s*$/;
+const IN_BRACKETS = /^[\s|]*\(?\w+\)/;
+/** A figure's caption, or the headings of Figure 7 of the Raft paper. */
+const TITLE = /^\s*(?:fig(?:ure|\.) ?\d+\b.*|(?:log index|possible followers):?\s*)$/i;
+/** Figure 7 names its leader to the right of the log. */
+const LOG_BEFORE_LEADER = /^(\d[\d\s]*)\s(leader for term \d+)\s*$/i;
+
 /**
  * Splits a line into the name of a node and its state, or returns undefined if it has no name. A name has no spaces and
  * begins with a letter, so `Server 1` becomes `Server1`, and `1` becomes `S1`.
  */
 export function namedLine(line: string): { readonly id: string; readonly state: string } | undefined {
-  const text = line.replace(/^[\s|]+/, '');
+  const text = line.replace(/^[\s|]+/, '').replace(LOG_BEFORE_LEADER, '$2: $1');
   const groups = BEGINNINGS.map((beginning) => beginning.exec(text)?.groups).find((found) => found !== undefined);
   if (groups === undefined) return undefined;
   const { name = '', remark, rest = '' } = groups;
@@ -32,9 +40,17 @@ export function namedLine(line: string): { readonly id: string; readonly state: 
   };
 }
 
+/** True for a line of a figure or a table that describes no node. `all` has the lines of the whole state. */
+export function isHeading(line: string, all: readonly string[]): boolean {
+  // Beside `(a) 1 2`, a lone `(b)` is a node that stores nothing.
+  const isLabel = LABEL.test(line) && !all.some((other) => IN_BRACKETS.test(other) && !LABEL.test(other));
+  return isLabel || TITLE.test(line) || isTableHeading(line);
+}
+
 /** True for the rule of a Markdown table, and for a row that only numbers the columns, such as `index 1 2 3`. */
-export function isTableHeading(line: string): boolean {
+function isTableHeading(line: string): boolean {
   if (/^[\s|:-]+$/.test(line)) return line.includes('--');
-  const cells = line.replace(/^[\s|]*(?:(?:log )?index:?|server|node)(?=[\s|,])/i, '').match(/[^\s|,]+/g) ?? [];
+  const numbers = line.replace(/^[\s|]*(?:(?:log )?index:?|server|node)(?=[\s|,])|\slog index[\s|]*$/i, '');
+  const cells = numbers.match(/[^\s|,]+/g) ?? [];
   return cells.length > 1 && cells.every((cell, i) => cell === String(i + 1));
 }

@@ -3,7 +3,7 @@ import { jsonOr } from '../../../checkers/values.js';
 import { isRecord, type UnknownRecord } from '../../../base/objects.js';
 import { excerpt, type Problem } from '../../fields/problems.js';
 import { name, plain } from '../../fields/schema-parts.js';
-import { isTableHeading, namedLine } from './named-line.js';
+import { isHeading, namedLine } from './named-line.js';
 
 const LINE_CHARS_MAX = 10_000;
 
@@ -73,14 +73,15 @@ function nodeOfEntry([id, value]: [string, string | number | null | UnknownRecor
 
 function nodesOfText(text: string): WrittenNode[] {
   const nodes = new Map<string, WrittenNode>();
-  for (const [index, line] of text.split('\n').entries()) {
+  const lines = text.split('\n');
+  for (const [index, line] of lines.entries()) {
     if (/^\s*(#|$)/.test(line)) continue;
     const fail: WrittenNode['fail'] = (message, path = []) => {
       const field = path.length === 0 ? '' : `, ${path.join('.')}`;
       throw new StateError({ path: ['state'], message: `line ${index + 1}${field}: ${message}` });
     };
     if (line.length > LINE_CHARS_MAX) fail(`expected at most ${LINE_CHARS_MAX} characters, got ${line.length}`);
-    if (isTableHeading(line)) continue;
+    if (isHeading(line, lines)) continue;
     const { id, state: written } =
       namedLine(line) ?? fail(`expected a node's name, a colon and its state, got ${excerpt(line.trim())}`);
     if (nodes.has(id)) fail(`expected one line for each node, got a second one for ${id}`);

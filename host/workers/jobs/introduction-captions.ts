@@ -1,7 +1,7 @@
 import { runScenario, traceFooter, traceHeader, type RunOptions, type ScenarioRun } from '../../../harness/index.js';
 import type { CaptionLine, RunReport } from '../../../analysis/report/json/reports.js';
 import { captionsOf, type Caption } from '../../../analysis/report/model/captions/captions.js';
-import { givenStateNote, givenStateOpening } from '../../../analysis/report/model/captions/given-state-captions.js';
+import { possibleStateCaption } from '../../../analysis/report/model/captions/given-state-captions.js';
 import { buildRunModel } from '../../../analysis/report/model/run-model.js';
 import { pageParts } from '../../../analysis/search/fuzz/page-parts.js';
 
@@ -29,7 +29,8 @@ export function introductionCaptions(run: ScenarioRun, options: RunOptions): Pic
     kind: kind === 'fault' || kind === 'violation' || kind === 'conclusion' ? kind : 'step',
     ...(!isMajor && at !== firstEntryAt && { isMinor: true }),
   });
-  const { note } = givenStateNote(model);
-  const opening = { timeUs: 0, text: `${givenStateOpening(model)}. ${note}`, kind: 'step' } as const;
-  return { captions: [...(note === undefined ? [] : [opening]), ...stops.map(lineOf)] };
+  const verdict = possibleStateCaption(model);
+  if (verdict === null) return { captions: stops.map(lineOf) };
+  const opening = { timeUs: 0, text: `${verdict.text}. ${verdict.note ?? ''}`.trim(), kind: 'step' } as const;
+  return { captions: [opening, ...stops.map(lineOf)] };
 }

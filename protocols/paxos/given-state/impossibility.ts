@@ -12,16 +12,8 @@ type CastVote = Vote & { readonly id: string; readonly isRequest?: true };
 /** Applies the rules of Paxos Made Simple, section 2.2. A state that passes them may still be unreachable. */
 export function paxosImpossibility(nodes: readonly Member[]): ImpossibleState[] {
   const acceptors = acceptorsIn(nodes);
-  const votes = acceptors.flatMap(({ id, durable: { acceptor } }): CastVote[] =>
-    acceptor.maxVBal === null || acceptor.maxVal === null ? [] : [{ id, bal: acceptor.maxVBal, val: acceptor.maxVal }],
-  );
-  // A proposer that begins in phase 2 has no promises.
-  const requests = nodes.flatMap(({ id, volatile }): CastVote[] =>
-    volatile?.phase === 'phase 2' && volatile.promises.length === 0
-      ? [{ id, bal: volatile.ballot!, val: volatile.proposal!, isRequest: true }]
-      : [],
-  );
-  const all = [...votes, ...requests];
+  const all = castVotes(nodes);
+  const votes = all.filter(({ isRequest }) => !isRequest);
   const ofVotes = all.map((vote) => impossibleVote(vote, all.slice(0, all.indexOf(vote)), votes, acceptors));
   return [
     ...ofVotes.flat(),
@@ -30,6 +22,29 @@ export function paxosImpossibility(nodes: readonly Member[]): ImpossibleState[] 
     // A value without a majority of promises, or against a chosen value, is unsafe for that reason.
     ...all.flatMap((vote, i) => (ofVotes[i]!.length === 0 ? (unsafeValue(vote, acceptors) ?? []) : [])),
   ];
+}
+
+/** Names the ballot that a possible state needs, but does not show. */
+export function paxosUnseenEvents(nodes: readonly Member[]): string | undefined {
+  const acceptors = acceptorsIn(nodes).map(({ durable }) => durable.acceptor);
+  const vote = castVotes(nodes).find((cast) => !couldBeProposed(cast, acceptors, false));
+  if (vote === undefined) return undefined;
+  const value = showValue(vote.val);
+  const refusal = `These votes would bind ballot ${showBallot(vote.bal)} to another value than ${value}.`;
+  return `${refusal} An unseen earlier ballot must have had a vote for ${value}, which has since been replaced.`;
+}
+
+function castVotes(nodes: readonly Member[]): CastVote[] {
+  const votes = acceptorsIn(nodes).flatMap(({ id, durable: { acceptor } }): CastVote[] =>
+    acceptor.maxVBal === null || acceptor.maxVal === null ? [] : [{ id, bal: acceptor.maxVBal, val: acceptor.maxVal }],
+  );
+  // A proposer that begins in phase 2 has no promises.
+  const requests = nodes.flatMap(({ id, volatile }): CastVote[] =>
+    volatile?.phase === 'phase 2' && volatile.promises.length === 0
+      ? [{ id, bal: volatile.ballot!, val: volatile.proposal!, isRequest: true }]
+      : [],
+  );
+  return [...votes, ...requests];
 }
 
 /** @param listedBefore the votes of the earlier lines, so that two values in one ballot are reported only once */
@@ -67,13 +82,8 @@ function impossibleVote(
 }
 
 function unsafeValue(vote: CastVote, acceptors: readonly Member[]): ImpossibleState | null {
-  if (
-    couldBeProposed(
-      vote,
-      acceptors.map(({ durable }) => durable.acceptor),
-    )
-  )
-    return null;
+  const states = acceptors.map(({ durable }) => durable.acceptor);
+  if (couldBeProposed(vote, states, true)) return null;
   const message = `${voteText(vote)}, but every majority of promises would have bound that ballot to another value`;
   return { property: 'Safe Value', message };
 }

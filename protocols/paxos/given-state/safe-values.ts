@@ -9,7 +9,11 @@ import type { AcceptorState, Vote } from '../shape.js';
  * provided that its value could be proposed too. For example, with (20, x), (22, y), (18, x) and two acceptors without a
  * vote, the second may have accepted y in 19 and reported that to 22.
  */
-export function couldBeProposed({ bal, val }: Vote, acceptors: readonly AcceptorState[]): boolean {
+export function couldBeProposed(
+  { bal, val }: Vote,
+  acceptors: readonly AcceptorState[],
+  mayHaveUnseenBallots: boolean,
+): boolean {
   const voted = acceptors.flatMap(({ maxVBal }) => maxVBal ?? []).filter((ballot) => compareBallots(ballot, bal) < 0);
   const hasValue = ({ maxVal }: AcceptorState): boolean => sameValue(maxVal, val);
   /** The highest ballot so far in which a vote for the value may have been cast. */
@@ -26,7 +30,8 @@ export function couldBeProposed({ bal, val }: Vote, acceptors: readonly Acceptor
   for (const [index, ballot] of bounds.slice(0, -1).entries()) {
     if (acceptors.some((one) => hasValue(one) && compareBallots(one.maxVBal, ballot) === 0)) latest = ballot;
     const unseen = nextBallot(ballot, bal);
-    if (compareBallots(unseen, bounds[index + 1]!) < 0 && isSafeAt(unseen)) latest = unseen;
+    const hasRoom = compareBallots(unseen, bounds[index + 1]!) < 0;
+    if (mayHaveUnseenBallots && hasRoom && isSafeAt(unseen)) latest = unseen;
   }
   return isSafeAt(bal);
 }

@@ -1,35 +1,53 @@
-import type { ImpossibleState, PicturedNode } from '../../../engine/index.js';
+import type { ImpossibleState } from '../../../engine/index.js';
 import { listed } from '../../parts/narration.js';
 import { sameEntry, showEntry } from '../entry.js';
-import type { Entry, Raft } from '../shape.js';
-import { has, isAhead, logAtElection, type Log } from './logs.js';
+import type { Entry } from '../shape.js';
+import {
+  electionsOf,
+  isLeader,
+  leadersOf,
+  lostElections,
+  possibleVoters,
+  unseenTermAfter,
+  type LostElection,
+  type Server,
+} from './elections.js';
+import { has, isAhead, type Log } from './logs.js';
 
 /*
  * The rules by which no run of Raft leads to a given state. Each is a necessary condition: a state that passes them all
  * may still be unreachable.
  */
 
-type Server = PicturedNode<Raft>;
 type Reason = Omit<ImpossibleState, 'property'>;
 type Rule = (servers: readonly Server[]) => Reason[];
 
 export function raftImpossibility(servers: readonly Server[]): ImpossibleState[] {
-  // The rules assume logs that begin at index 1, and a fixed set of voters.
-  const isPlain = servers.every(
-    ({ durable: { log, snapshot } }) =>
-      snapshot === null && log.every(({ index, command }, i) => index === i + 1 && command.op !== 'configuration'),
-  );
-  return (isPlain ? RULES : []).flatMap(([property, rule]) => [
+  return (arePlain(servers) ? RULES : []).flatMap(([property, rule]) => [
     ...new Map(rule(servers).map((reason) => [reason.message, { property, ...reason }])).values(),
   ]);
 }
 
-function pairsOf(servers: readonly Server[]): (readonly [Server, Server])[] {
-  return servers.flatMap((a, i) => servers.slice(i + 1).map((b) => [a, b] as const));
+/** Names the leader that a possible state needs, but does not show. */
+export function raftUnseenEvents(servers: readonly Server[]): string | undefined {
+  const [lost] = lostElections(arePlain(servers) ? servers : [], false);
+  if (lost === undefined) return undefined;
+  const { term, refusers } = lost;
+  const candidate = leadersOf(term, servers)[0]?.id ?? `The leader of term ${term}`;
+  const loss = `${candidate} cannot win from these logs, because it is behind ${namesOf(refusers)}.`;
+  return `${loss} An unseen leader of term ${unseenTermAfter(term, servers)} or later must have copied entries after that election.`;
 }
 
-function isLeader({ volatile }: Server): boolean {
-  return volatile?.role === 'leader';
+/** The rules assume logs that begin at index 1, and a fixed set of voters. */
+function arePlain(servers: readonly Server[]): boolean {
+  return servers.every(
+    ({ durable: { log, snapshot } }) =>
+      snapshot === null && log.every(({ index, command }, i) => index === i + 1 && command.op !== 'configuration'),
+  );
+}
+
+function pairsOf(servers: readonly Server[]): (readonly [Server, Server])[] {
+  return servers.flatMap((a, i) => servers.slice(i + 1).map((b) => [a, b] as const));
 }
 
 function namesOf(servers: readonly Server[]): string {
@@ -122,17 +140,6 @@ const leaderKeepsEntries: Rule = (servers) =>
     };
   });
 
-/** Returns, for each term that is known to have had a leader, the log with which that leader was elected. */
-function electionsOf(servers: readonly Server[]): Map<number, Log> {
-  const elections = new Map<number, Log>();
-  for (const server of servers) {
-    const { log, currentTerm } = server.durable;
-    for (const term of new Set([...log.map((entry) => entry.term), ...(isLeader(server) ? [currentTerm] : [])]))
-      elections.set(term, logAtElection(log, term));
-  }
-  return elections;
-}
-
 function firstEntriesOf(term: number, servers: readonly Server[]): NonNullable<Reason['entries']> {
   return servers.flatMap((server) => {
     const first = server.durable.log.find((entry) => entry.term === term);
@@ -142,11 +149,7 @@ function firstEntriesOf(term: number, servers: readonly Server[]): NonNullable<R
 
 const majorityVoted: Rule = (servers) =>
   [...electionsOf(servers).keys()].flatMap((term) => {
-    const leaders = servers.filter((server) => isLeader(server) && server.durable.currentTerm === term);
-    const voters = servers.filter(({ durable: { currentTerm, votedFor } }) => {
-      const isForOther = leaders.length === 1 && votedFor?.term === term && votedFor.candidate !== leaders[0]!.id;
-      return currentTerm >= term && !isForOther;
-    });
+    const voters = possibleVoters(term, servers);
     if (2 * voters.length > servers.length) return [];
     return {
       message: `term ${term} has had a leader, but ${voters.length === 0 ? 'no server' : `only ${namesOf(voters)}`} can have voted for it`,
@@ -154,36 +157,24 @@ const majorityVoted: Rule = (servers) =>
     };
   });
 
-/**
- * A server that is ahead of a term's leader has refused its vote, unless a later leader has sent it those entries since.
- * That happens in Figure 8 (c), where the leader of term 4 spreads an entry from term 2. Even then, some server has kept
- * the entries through the election, so each branch of the older logs that is ahead costs the leader one vote.
- */
 const electionRestriction: Rule = (servers) => {
   const isOrdered = [termsRise, logsMatch, oneBeginning].every((rule) => rule(servers).length === 0);
-  const elections = electionsOf(isOrdered ? servers : []);
-  const latest = Math.max(...servers.map(({ durable }) => durable.currentTerm));
-  return [...elections].flatMap(([term, elected]) => {
-    const oldLogOf = ({ durable }: Server): Log => logAtElection(durable.log, term);
-    const ahead = servers.filter((server) => isAhead(oldLogOf(server), elected));
-    const keepers = ahead.filter((server, i) => {
-      const own = oldLogOf(server);
-      const isSource = (other: Log, j: number): boolean =>
-        has(other, own.at(-1)!) && (other.length > own.length || j < i);
-      return !ahead.map(oldLogOf).some(isSource);
-    });
-    const later = [...elections].filter(([other]) => other > term).map(([, log]) => log);
-    // A later term without entries may have had a leader with any log.
-    const areAllKnown = later.length === latest - term;
-    const unchanged = ahead.filter((server) => areAllKnown && !later.some((log) => has(log, oldLogOf(server).at(-1)!)));
-    const refusers = [keepers, unchanged].find((some) => 2 * some.length >= servers.length);
-    if (refusers === undefined) return [];
-    return {
-      message: `the leader of term ${term} cannot have been elected, because its log was less up to date than on ${namesOf(refusers)}`,
-      entries: firstEntriesOf(term, servers),
-    };
-  });
+  return lostElections(isOrdered ? servers : [], true).map((lost) => ({
+    message: `${winnerOf(lost, servers)} cannot have been elected, because ${lackOfVotes(lost, servers)}`,
+    entries: firstEntriesOf(lost.term, servers),
+  }));
 };
+
+function winnerOf({ term }: LostElection, servers: readonly Server[]): string {
+  const [leader] = leadersOf(term, servers);
+  return leader === undefined ? `the leader of term ${term}` : `${leader.id}, the leader of term ${term},`;
+}
+
+function lackOfVotes({ refusers, absentees }: LostElection, servers: readonly Server[]): string {
+  const behind = `its log was less up to date than on ${namesOf(refusers)}`;
+  const isEnough = 2 * refusers.length >= servers.length;
+  return isEnough ? behind : `${behind}, and ${namesOf(absentees)} cannot have voted for it in that term`;
+}
 
 const commitsAreSafe: Rule = (servers) =>
   servers.flatMap((server) => {

@@ -105,14 +105,23 @@ function usualEpochs(members: readonly Member[]): number[] {
   });
 }
 
-/** A node may be in the epoch of its last transaction, or in any epoch that began with its history. */
+/**
+ * A node may be in the epoch of its last transaction, or in any epoch that began with its history. That includes the epochs
+ * that no line shows, before or after the latest one that a line does.
+ */
 function* epochChoices(members: readonly Member[]): Generator<number[]> {
-  const latest = highest(members.flatMap(({ txns, currentEpoch = 0 }) => [currentEpoch, lastZxid(txns).epoch]));
+  const shown = new Set(
+    members.flatMap(({ txns, currentEpoch = 0 }) => [currentEpoch, ...txns.map(({ zxid }) => zxid.epoch)]),
+  );
+  const latest = highest([...shown]);
+  const skipped = [...shown].map((epoch) => epoch - 1).filter((epoch) => !shown.has(epoch));
   const choices = members.map(({ txns, currentEpoch, acceptedEpoch = LATER }) => {
     if (currentEpoch !== undefined) return [currentEpoch];
     const own = lastZxid(txns).epoch;
     const joined = highest(epochsAfter(txns, members).filter((epoch) => epoch <= acceptedEpoch));
-    return [...new Set([own, joined, acceptedEpoch].filter((epoch) => epoch >= own))];
+    const unseen = highest(skipped.filter((epoch) => epoch <= acceptedEpoch));
+    const later = acceptedEpoch > latest ? LATER : own;
+    return [...new Set([own, joined, acceptedEpoch, unseen, later].filter((epoch) => epoch >= own))];
   });
   for (const epochs of combinations(choices)) {
     // Each history needs a later epoch of its own, and the more recent history gets the higher one.

@@ -18,8 +18,7 @@ interface Beginning {
 
 /** Checks the order of the histories, and the beginning of each epoch. A state that passes may still be unreachable. */
 export function zabImpossibility(nodes: readonly Member[]): ImpossibleState[] {
-  // The rules assume histories that begin with the first transaction.
-  if (nodes.some(({ durable }) => durable.history.first !== 1)) return [];
+  if (!areWhole(nodes)) return [];
   const disorders = [
     ...nodes.flatMap(disordersOf),
     ...nodes.flatMap((a, i) => nodes.slice(i + 1).flatMap((b) => mismatchOf(a, b, nodes) ?? [])),
@@ -33,6 +32,20 @@ export function zabImpossibility(nodes: readonly Member[]): ImpossibleState[] {
       secondBeginningOf(first, beginnings) ?? lostHistoryOf(first, nodes) ?? refusedEpochOf(first, firsts, nodes) ?? [],
   );
   return [...new Map([...disorders, ...epochs, ...elections].map((found) => [found.message, found])).values()];
+}
+
+/** Names the epoch that a possible state needs, but does not show. */
+export function zabUnseenEvents(nodes: readonly Member[]): string | undefined {
+  const beginnings = areWhole(nodes) ? nodes.flatMap(beginningsOf) : [];
+  const refused = beginnings.find((beginning) => objectorsTo(beginning, beginnings, nodes, false).length > 0);
+  if (refused === undefined) return undefined;
+  const refusal = `Epoch ${refused.epoch} cannot begin ${afterText(refused)} from these histories.`;
+  return `${refusal} An unseen earlier epoch must have made that history the most recent one.`;
+}
+
+/** The rules assume histories that begin with the first transaction. */
+function areWhole(nodes: readonly Member[]): boolean {
+  return nodes.every(({ durable }) => durable.history.first === 1);
 }
 
 function txnsOf({ durable }: Member): readonly DeepReadonly<Txn>[] {
@@ -162,35 +175,60 @@ function lostHistoryOf(beginning: Beginning, nodes: readonly Member[]): Impossib
   };
 }
 
-/**
- * Phase 1, step l.1.2: an epoch begins with the most recent history among a majority of promises. A node that has joined
- * no later epoch still has the history that it would have reported.
- *
- * An epoch without transactions can pass a short history on as the most recent one. So the rule applies to the first epoch
- * that can have begun with this history.
- */
+/** Phase 1, step l.1.2: an epoch begins with the most recent history among a majority of promises. */
 function refusedEpochOf(
   beginning: Beginning,
   beginnings: readonly Beginning[],
   nodes: readonly Member[],
 ): ImpossibleState | null {
-  const { epoch, after, length } = beginning;
-  let first = after.epoch + 1;
-  while (beginnings.some((other) => other.epoch === first && !sameValue(other.after, after))) first++;
-  const ahead = nodes.filter((node) => {
-    const { currentEpoch } = node.durable;
-    return currentEpoch < first && (currentEpoch > after.epoch || compareZxids(lastZxidOf(node), after) > 0);
-  });
-  if (2 * ahead.length >= nodes.length)
+  const { epoch, length } = beginning;
+  const promisers = promisersOf(epoch, nodes);
+  if (promisers.length === 0) return null;
+  if (2 * promisers.length <= nodes.length)
     return {
-      property: 'Most Recent History',
-      message: `epoch ${epoch} cannot have begun ${afterText(beginning)}, because every majority includes one of the more recent histories of ${namesOf(ahead)}`,
-      entries: ahead.map((node) => ({ node: node.id, index: Math.min(length + 1, txnsOf(node).length) })),
+      property: 'Majority Promise',
+      message: `epoch ${epoch} has begun, but only ${namesOf(promisers)} promised it`,
     };
-  const promisers = nodes.filter(({ durable }) => durable.acceptedEpoch >= epoch);
-  if (2 * promisers.length > nodes.length || promisers.length === 0) return null;
+  const ahead = objectorsTo(beginning, beginnings, nodes, true);
+  if (ahead.length === 0) return null;
   return {
-    property: 'Majority Promise',
-    message: `epoch ${epoch} has begun, but only ${namesOf(promisers)} promised it`,
+    property: 'Most Recent History',
+    message: `epoch ${epoch} cannot have begun ${afterText(beginning)}, because every majority of its promises includes a more recent history, on ${namesOf(ahead)}`,
+    entries: ahead.map((node) => ({ node: node.id, index: Math.min(length + 1, txnsOf(node).length) })),
   };
+}
+
+function promisersOf(epoch: number, nodes: readonly Member[]): Member[] {
+  return nodes.filter(({ durable }) => durable.acceptedEpoch >= epoch);
+}
+
+/**
+ * Returns the nodes whose histories keep an epoch from beginning with its own, or none if a majority allows that. A node
+ * that has joined no later epoch still has the history that it would have reported.
+ *
+ * An epoch without transactions can pass a short history on as the most recent one. So the rule follows the history from
+ * the epoch of its last transaction, through each epoch that has begun with it or, if no line shows the epoch, may have.
+ */
+function objectorsTo(
+  { epoch, after }: Beginning,
+  beginnings: readonly Beginning[],
+  nodes: readonly Member[],
+  mayHaveUnseenEpochs: boolean,
+): Member[] {
+  let latest = after.epoch;
+  const objectorsAt = (next: number): Member[] | null => {
+    const promisers = promisersOf(next, nodes);
+    const ahead = promisers.filter((node) => {
+      const { currentEpoch } = node.durable;
+      return currentEpoch < next && (currentEpoch - latest || compareZxids(lastZxidOf(node), after)) > 0;
+    });
+    return 2 * (promisers.length - ahead.length) > nodes.length ? null : ahead;
+  };
+  const shown = [0, ...beginnings.map((other) => other.epoch)];
+  // Of several unseen epochs in a row, the first has the most promises.
+  const unseen = mayHaveUnseenEpochs ? shown.map((one) => one + 1).filter((one) => !shown.includes(one)) : [];
+  const same = beginnings.filter((other) => sameValue(other.after, after)).map((other) => other.epoch);
+  for (const next of [...same, ...unseen].sort((a, b) => a - b))
+    if (latest < next && next < epoch && objectorsAt(next) === null) latest = next;
+  return objectorsAt(epoch) ?? [];
 }

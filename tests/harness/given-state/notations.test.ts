@@ -20,6 +20,13 @@ it.each([
   ['raft', 'a: 1, leader of term 1 / b: 1 1 / c: 1', 'Leader Append-Only'],
   ['raft', 'a: 1 2 / b: 1, term 1 / c: 1, term 1', 'Majority Election'],
   ['raft', 'a: 1 2, term 3 / b: 1 2, term 3 / c: 1 3, term 3', 'Election Restriction'],
+  ['raft', 'a: 1 2, term 3 / b: 1 2 / c: 1, leader of term 3', 'Election Restriction'],
+  // Figure 8 (e), in which S5 cannot win
+  [
+    'raft',
+    'S1: 1 2 4, term 5 / S2: 1 2 4, term 5 / S3: 1 2 4, term 5 / S4: 1 / S5: 1 3, leader of term 5',
+    'Election Restriction',
+  ],
   ['raft', 'a: 1 / b: 2 / c: 3', 'Election Restriction'],
   ['raft', 'a: 1 2, committed 2 / b: 1 2 / c: 1, leader of term 3', 'Leader Completeness'],
   ['raft', 'a: 1 2, term 4, committed 2 / b: 1 2 / c: 1 3', 'Leader Completeness'],
@@ -39,6 +46,7 @@ it.each([
   ['zab', 'a: 1.1 2.1 / b: 1.1, epoch 2 / c: -, epoch 3', 'Primary Integrity'],
   ['zab', 'a: 1.1, epoch 2 / b: 1.1, promised 1 / c: 1.1, promised 1', 'Majority Promise'],
   ['quorum', 'a: x=1 v2 / b: x=2 v2', 'One Version Per Dot'],
+  ['quorum', 'a: x=p [a:1 b:1] / b: x=q [a:1 c:1] / c: x=r [b:1]', 'One Version Per Dot'],
 ])('%s: %s is impossible by %s', (protocol, state, property) => {
   expect(runGiven(protocol, lines(state)).violations).toContainEqual(expect.objectContaining({ property, time: 0 }));
 });
@@ -58,6 +66,8 @@ it.each([
   ['raft', 'a: 1, leader / b: 1, leader / c: 1', 'term 2 for a and c, and term 1 for b'],
   ['raft', 'a: 1 1 2:x=5 / b: 1 1 2 / c: 1 1', undefined],
   ['zab', 'a: 1.1 1.2:x=5 / b: 1.1 1.2 / c: 1.1', undefined],
+  ['zab', 'a: 1.1 1.2 / b: 1.1, epoch 5 / c: 1.1 1.2, epoch 2, promised 5', 'a is in epoch 4'],
+  ['zab', 'a: 1.1 1.2, epoch 1, promised 4 / b: 1.1, epoch 2, promised 2 / c: 1.1 1.2, promised 5', 'c is in epoch 3'],
   ['zab', 'a: 1.6 / b: 1.6 / c: 1.5', 'a has 1.1-1.6, b has 1.1-1.6 and c has 1.1-1.5'],
   ['zab', 'a: 2.2 / b: 1.3 / c: 1.4', 'a has 1.1-1.4 2.1-2.2'],
   ['paxos', 'a: promised 3, accepted X in 3.b / b: - / c: -', undefined],
@@ -68,6 +78,35 @@ it.each([
 ])('%s: %s is possible, and says what it assumes', (protocol, state, assumed) => {
   expect(runGiven(protocol, lines(state)).violations).toEqual([]);
   expect(given(protocol, lines(state)).givenState!.assumption).toEqual(assumed && expect.stringContaining(assumed));
+});
+
+it.each([
+  [
+    'raft',
+    'S1: 1 2 4 / S2: 1 2 4 / S3: 1 2 4 / S4: 1 / S5: 1 3, leader of term 5',
+    /^S5 cannot win from these logs.* unseen leader of term 6/,
+  ],
+  [
+    'raft',
+    'a: 1 2, term 4 / b: 1 2, term 4 / c: 1 3, term 3',
+    /^The leader of term 3 cannot win.* unseen leader of term 4/,
+  ],
+  ['raft', 'a: 1 2, leader of term 4 / b: 1 2 / c: 1 3', undefined],
+  [
+    'paxos',
+    'a: accepted (20, x) / b: - / c: accepted (22, y) / d: accepted (20, x) / e: accepted (18, x)',
+    /unseen earlier ballot .* for y/,
+  ],
+  ['paxos', 'a: accepted (1, x) / b: accepted (2, y) / c: -', undefined],
+  [
+    'zab',
+    'a: 1.1 1.2, epoch 4 / b: 1.1, epoch 5 / c: 1.1 1.2, epoch 2',
+    /^Epoch 5 cannot begin after 1.1 .* unseen earlier epoch/,
+  ],
+  ['zab', 'a: 1.1 2.1 / b: 1.1 1.2 / c: 1.1', undefined],
+])('%s: %s names the events that it needs, but does not show: %s', (protocol, state, events) => {
+  const { impossibility, unseenEvents } = given(protocol, lines(state)).givenState!;
+  expect([impossibility, unseenEvents]).toEqual([null, events && expect.stringMatching(events)]);
 });
 
 it('gives no verdict on a state with too many ways to complete it', () => {
@@ -81,6 +120,13 @@ it.each([
   ['raft', '| index | 1 | 2 | / |---|---|---| / | S1 | 1 | 2 | / | S2 | 1 | |', 'S1: 1 2 / S2: 1'],
   ['raft', 'Server 1: 1 2 leader / Server 2: 1, voted for Server 1', 'Server1: 1 2, leader / Server2: 1'],
   ['raft', 'Leader for term 3\t1\t2 / (a)\t1\t2', 'Leader: 1 2, leader, term 3 / a: 1 2'],
+  ['raft', '(e) / S1: 1 2 / S2: 1', 'S1: 1 2 / S2: 1'],
+  ['raft', 'Figure 8 (e): the end / log index / S1: 1 2 / S2: 1 / e)', 'S1: 1 2 / S2: 1'],
+  [
+    'raft',
+    '1 2 log index / 1 2 leader for term 3 / possible followers / (a) 1 2 / (b)',
+    'leader: 1 2, leader of term 3 / a: 1 2 / b: -',
+  ],
   ['raft', '1: 1 2 / 2: 1 (down)', 'S1: 1 2 / S2: 1, down'],
   ['raft', '(a): 1 2 / (b) 1 / c) 1', 'a: 1 2 / b: 1 / c: 1'],
   ['raft', 'S1 (leader): 1 2 / S2 1 2:x=5 / S3 = [1, 2]', 'S1: 1 2, leader / S2: 1 2:x=5 / S3: 1 2'],

@@ -5,7 +5,7 @@
  */
 
 /** Lists every way to take one item from each list. */
-function product<T>(lists: readonly (readonly T[])[]): T[][] {
+export function product<T>(lists: readonly (readonly T[])[]): T[][] {
   return lists.reduce<T[][]>((rows, list) => rows.flatMap((row) => list.map((item) => [...row, item])), [[]]);
 }
 
@@ -18,7 +18,8 @@ function explore<Node>(start: Node[], rounds: number, step: (nodes: Node[], roun
       .join();
   const states = new Map([[keyOf(start), start]]);
   for (let round = 1; round <= rounds; round++)
-    for (const next of [...states.values()].flatMap((nodes) => step(nodes, round))) states.set(keyOf(next), next);
+    for (const nodes of Array.from(states.values()))
+      for (const next of step(nodes, round)) states.set(keyOf(next), next);
   return [...states.values()];
 }
 
@@ -60,12 +61,27 @@ export interface RaftServer {
   readonly committed: number;
 }
 
-/** Adds each server's term, role and commit index to the model of `raftLogs`. Only leaders learn of commits. */
-export function raftStates(terms: number, lengthMax: number): RaftServer[][] {
-  const start = Array<RaftServer>(3).fill({ log: '', term: 0, isLeader: false, committed: 0 });
+export interface RaftBounds {
+  readonly servers: number;
+  readonly terms: number;
+  /** The leaders of later terms only copy entries. */
+  readonly entryTermMax: number;
+  readonly lengthMax: number;
+  readonly hasCommits: boolean;
+  /** Whether a term may have a leader. By default, each may. */
+  readonly hasLeader?: (term: number) => boolean;
+}
+
+/**
+ * Adds each server's term, role and commit index to the model of `raftLogs`. Only leaders learn of commits. The model leaves
+ * out elections that fail, so a server could also be a follower in any later term.
+ */
+export function raftStates(bounds: RaftBounds): RaftServer[][] {
+  const { servers: count, terms, entryTermMax, lengthMax, hasCommits, hasLeader = () => true } = bounds;
+  const start = Array<RaftServer>(count).fill({ log: '', term: 0, isLeader: false, committed: 0 });
   return explore(start, terms, (servers, term) =>
-    servers.flatMap(({ log: elected, committed }, leader) =>
-      extensionsOf(elected, term, lengthMax).flatMap((grown) => {
+    (hasLeader(term) ? servers : []).flatMap(({ log: elected, committed }, leader) =>
+      (term <= entryTermMax ? extensionsOf(elected, term, lengthMax) : [elected]).flatMap((grown) => {
         const choices = servers.map((server, i) => {
           if (i === leader) return [{ log: grown, term, isLeader: true, committed }];
           return [
@@ -81,7 +97,9 @@ export function raftStates(terms: number, lengthMax: number): RaftServer[][] {
         return product(choices)
           .filter(hasWon)
           .map((next) => {
-            const stored = next.map(({ log }) => log.lastIndexOf(String(term)) + 1).sort((a, b) => a - b)[1]!;
+            if (!hasCommits) return next;
+            const ends = next.map(({ log }) => log.lastIndexOf(String(term)) + 1).sort((a, b) => b - a);
+            const stored = ends[Math.floor(count / 2)]!;
             return next.with(leader, { ...next[leader]!, committed: Math.max(committed, stored) });
           });
       }),
@@ -94,10 +112,17 @@ export interface Acceptor {
   /** 0 if the acceptor has not voted. */
   readonly ballot: number;
   readonly value: string;
+  /** The value that the node asks the acceptors to accept, as the leader of a ballot. */
+  readonly request?: { readonly ballot: number; readonly value: string };
 }
 
-/** Follows Paxos Made Simple, section 2.2. */
-export function paxosStates(acceptors: number, ballots: number, values: readonly string[]): Acceptor[][] {
+/** Follows Paxos Made Simple, section 2.2. With `hasLeader`, one node may still be in phase 2 of a ballot. */
+export function paxosStates(
+  acceptors: number,
+  ballots: number,
+  values: readonly string[],
+  hasLeader = false,
+): Acceptor[][] {
   return explore(Array<Acceptor>(acceptors).fill({ promised: 0, ballot: 0, value: '' }), ballots, (before, ballot) =>
     product(before.map((acceptor) => [acceptor, { ...acceptor, promised: ballot }])).flatMap((prepared) => {
       const promises = prepared.filter(({ promised }) => promised === ballot).sort((a, b) => a.ballot - b.ballot);
@@ -105,7 +130,13 @@ export function paxosStates(acceptors: number, ballots: number, values: readonly
       const reported = promises.slice(Math.floor(acceptors / 2));
       const proposals = new Set(reported.flatMap(({ value }) => (value === '' ? values : value)));
       const voted = [...proposals].flatMap((value) =>
-        product(prepared.map((acceptor) => [acceptor, { promised: ballot, ballot, value }])),
+        product(prepared.map((acceptor) => [acceptor, { ...acceptor, promised: ballot, ballot, value }])).flatMap(
+          (next) => {
+            const mayLead = hasLeader && next.every(({ request }) => request === undefined);
+            const led = mayLead ? next.map((node, i) => next.with(i, { ...node, request: { ballot, value } })) : [];
+            return [next, ...led];
+          },
+        ),
       );
       return [prepared, ...voted];
     }),
@@ -118,20 +149,22 @@ export interface ZabNode {
   readonly promised: number;
 }
 
-/** Follows the three phases of the Zab paper (DSN 2011). */
-export function zabStates(nodes: number, epochs: number, lengthMax: number): ZabNode[][] {
+/** Follows the three phases of the Zab paper (DSN 2011). The epochs after `txnEpochMax` have no transactions. */
+export function zabStates(nodes: number, epochs: number, lengthMax: number, txnEpochMax = epochs): ZabNode[][] {
   const byRecency = (a: ZabNode, b: ZabNode): number => a.epoch - b.epoch || compareLogs(a.history, b.history);
   return explore(Array<ZabNode>(nodes).fill({ history: '', epoch: 0, promised: 0 }), epochs, (before, epoch) =>
     product(before.map((node) => [node, { ...node, promised: epoch }])).flatMap((discovered) => {
       const promises = discovered.filter(({ promised }) => promised === epoch).sort(byRecency);
       const initials = new Set(promises.slice(Math.floor(nodes / 2)).map(({ history }) => history));
-      return [...initials].flatMap((initial) => {
-        const joined = extensionsOf(initial, epoch, lengthMax).map((history) => ({ history, epoch, promised: epoch }));
+      const begun = [...initials].flatMap((initial) => {
+        const histories = epoch <= txnEpochMax ? extensionsOf(initial, epoch, lengthMax) : [initial];
+        const joined = histories.map((history) => ({ history, epoch, promised: epoch }));
         return product(discovered.map((node) => [node, ...joined])).filter((next) => {
           const members = next.filter((node) => node.epoch === epoch);
           return isMajority(members.length, next) || members.every(({ history }) => history === initial);
         });
       });
+      return [discovered, ...begun];
     }),
   );
 }
@@ -140,24 +173,28 @@ export function zabStates(nodes: number, epochs: number, lengthMax: number): Zab
 export type Clock = readonly number[];
 
 /**
- * Follows Dynamo, section 4.4, for three replicas of one key. Each write has a coordinator and the clock of one earlier
- * version or none, and reaches any replicas. Returns the versions that each replica holds.
+ * Follows Dynamo, section 4.4, for one key. Each write has a coordinator, and merges the clocks of any earlier versions.
+ * Returns the clocks of each history of writes. A replica can hold any one of them, or none.
+ *
+ * @param countersMax the most writes that each replica coordinates
  */
-export function quorumStates(writes: number): Clock[][][] {
-  const descends = (a: Clock, b: Clock): boolean => a.every((counter, i) => counter >= b[i]!);
-  let histories: Clock[][] = [[]];
-  for (let count = 0; count < writes; count++)
-    histories = histories.flatMap((earlier) =>
-      [[0, 0, 0], ...earlier].flatMap((context) =>
-        [0, 1, 2].map((node) => [
-          ...earlier,
-          context.with(node, Math.max(0, ...earlier.map((clock) => clock[node]!)) + 1),
-        ]),
-      ),
+export function quorumHistories(countersMax: Clock): Clock[][] {
+  const zero = countersMax.map(() => 0);
+  const merge = (clocks: readonly Clock[]): Clock =>
+    zero.map((_, i) => Math.max(0, ...clocks.map((clock) => clock[i]!)));
+  const writes = countersMax.reduce((sum, count) => sum + count);
+  return explore<Clock>([], writes, (earlier) => {
+    const contexts = product(earlier.map((clock) => [zero, clock])).map(merge);
+    return merge(earlier).flatMap((counter, node) =>
+      counter < countersMax[node]! ? contexts.map((context) => [...earlier, context.with(node, counter + 1)]) : [],
     );
-  return histories.flatMap((clocks) => {
-    const received = product(clocks.map((clock) => [[], [clock]])).map((some) => some.flat());
-    const held = received.map((some) => some.filter((a) => !some.some((b) => b !== a && descends(b, a))));
-    return product([held, held, held]);
   });
+}
+
+/** Returns the versions that three replicas hold, if each has received any of a history's writes. */
+export function quorumStates(history: readonly Clock[]): Clock[][][] {
+  const descends = (a: Clock, b: Clock): boolean => a.every((counter, i) => counter >= b[i]!);
+  const received = product(history.map((clock) => [[], [clock]])).map((some) => some.flat());
+  const held = received.map((some) => some.filter((a) => !some.some((b) => b !== a && descends(b, a))));
+  return product([held, held, held]);
 }

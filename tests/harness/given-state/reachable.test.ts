@@ -1,21 +1,45 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { groupBy } from '../../../base/maps.js';
 import type { Scenario } from '../../../harness/index.js';
 import { withGivenState } from '../../../harness/schema/state/expand-state.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
+import { NIGHTLY } from '../../optional.js';
 import { runGiven } from './given-scenario.js';
-import { paxosStates, quorumStates, raftLogs, raftStates, zabStates } from './reachable-states.js';
-
-type Lines = readonly string[];
+import {
+  paxosStates,
+  quorumHistories,
+  quorumStates,
+  raftLogs,
+  raftStates,
+  zabStates,
+  type RaftServer,
+} from './reachable-states.js';
+import {
+  clockEnumeration,
+  clockText,
+  paxosEnumeration,
+  raftEnumeration,
+  raftLine,
+  versionEnumeration,
+  zabEnumeration,
+  zxidsOf,
+  type Enumeration,
+  type Lines,
+} from './written-states.js';
 
 const NAMES = ['A', 'B', 'C', 'D', 'E'];
 const textOf = (lines: Lines): string => lines.map((line, i) => `${NAMES[i]}: ${line}`).join('\n');
 
-/** Returns the first violation of a state, or undefined if it passes. */
-function verdictOn(protocol: string, lines: Lines): string | undefined {
+function expanded(protocol: string, lines: Lines): ReturnType<typeof withGivenState> {
   const scenario = scenarioNamed(`${protocol}/given-state`) as Scenario;
   const written = { nodes: NAMES.slice(0, lines.length), state: textOf(lines) };
-  const { data, problems } = withGivenState(written as never, scenario.protocol);
+  return withGivenState(written as never, scenario.protocol);
+}
+
+/** Returns the first violation of a state, or undefined if it passes. */
+function verdictOn(protocol: string, lines: Lines): string | undefined {
+  const { data, problems } = expanded(protocol, lines);
   return problems[0]?.message ?? data.givenState!.impossibility?.message;
 }
 
@@ -62,37 +86,99 @@ function missedFraction(protocol: string, reachable: readonly Lines[], lineOf: (
   return missed.length / unreachable.length;
 }
 
+describe.each([
+  { name: 'Raft', protocol: 'raft', enumerate: raftEnumeration },
+  { name: 'Paxos', protocol: 'paxos', enumerate: paxosEnumeration },
+  { name: 'Zab', protocol: 'zab', enumerate: zabEnumeration },
+  { name: 'version numbers', protocol: 'quorum', enumerate: versionEnumeration },
+  { name: 'vector clocks', protocol: 'quorum', enumerate: clockEnumeration },
+])('the written states of $name', ({ protocol, enumerate }) => {
+  /** The enumeration sorts the lines, but their order can matter to the choice of omitted values. */
+  const rotated = (lines: Lines, turn: number): Lines => lines.map((_, i) => lines[(i + turn) % lines.length]!);
+
+  function expectAgreement({ reachable, unreachable }: Enumeration): void {
+    expect(reachable.map(rotated).filter((lines) => verdictOn(protocol, lines) !== undefined)).toEqual([]);
+    // Most states with several leaders are obviously impossible, and must not hide the misses among the others.
+    const groups = groupBy(unreachable.map(rotated), (lines) => lines.join().match(/leader|proposes/g)?.length);
+    for (const states of groups.values()) {
+      const caught = states.filter((lines) => expanded(protocol, lines).data.givenState?.impossibility);
+      expect(caught.length / states.length).toBeGreaterThanOrEqual(0.95);
+    }
+  }
+
+  it('are possible if reachable, and at least 95 % of the others are impossible, in a sample', () => {
+    const { reachable, unreachable } = enumerate();
+    expectAgreement({ reachable: sampleOf(reachable, 1_500), unreachable: sampleOf(unreachable, 1_500) });
+  });
+
+  it('agree in the same way over the whole enumeration', NIGHTLY, () => expectAgreement(enumerate()));
+});
+
 describe('Raft', () => {
-  const lineOf = (log: string): string => [...log].join(' ') || '-';
   const threeLogs = raftLogs(3, 5, 3);
+  const ORDERS = ['012', '021', '102', '120', '201', '210'].map((order) => [...order].map(Number));
+  const clausesOf = ({ log, term, isLeader }: RaftServer): Lines => [
+    raftLine(log),
+    `term ${term}`,
+    isLeader ? 'leader' : '',
+  ];
 
   it('passes every reachable set of three or five logs', () => {
     expectPossible(
       'raft',
-      [...threeLogs, ...raftLogs(5, 4, 2)].map((logs) => logs.map(lineOf)),
+      [...threeLogs, ...raftLogs(5, 4, 2)].map((logs) => logs.map(raftLine)),
     );
   });
 
   it('passes reachable states, whichever of their terms, roles and commit indexes are given', () => {
-    const states = sampleOf(raftStates(4, 2), 3_000).map((servers) =>
-      servers.map(({ log, term, isLeader, committed }) => [
-        lineOf(log),
-        `term ${term}`,
-        isLeader ? 'leader' : '',
-        `committed ${committed}`,
-      ]),
-    );
+    const states = sampleOf(
+      raftStates({ servers: 3, terms: 4, entryTermMax: 4, lengthMax: 2, hasCommits: true }),
+      3_000,
+    ).map((servers) => servers.map((server) => [...clausesOf(server), `committed ${server.committed}`]));
     expectPossible('raft', withOmissions(states));
   });
 
+  it('passes reachable states of five servers, whichever of their terms and roles are given', NIGHTLY, () => {
+    const states = raftStates({ servers: 5, terms: 4, entryTermMax: 3, lengthMax: 2, hasCommits: false });
+    expectPossible('raft', withOmissions(states.map((servers) => servers.map(clausesOf))));
+  });
+
+  it('says that a state needs an unseen leader only if its own leaders cannot reach it', () => {
+    const bounds = { servers: 3, terms: 5, entryTermMax: 4, lengthMax: 2, hasCommits: false };
+    const linesOf = (servers: readonly RaftServer[]): Lines => servers.map((one) => clausesOf(one).join(', ')).sort();
+    const flagged = raftStates(bounds).filter(
+      (servers) => expanded('raft', linesOf(servers)).data.givenState!.unseenEvents !== undefined,
+    );
+    expect(flagged.length).toBeGreaterThan(50);
+    const shownTerms = (servers: readonly RaftServer[]): string =>
+      [...new Set(servers.flatMap(({ log, term, isLeader }) => [...log, ...(isLeader ? [`${term}`] : [])]))]
+        .sort()
+        .join('');
+    for (const [terms, states] of groupBy(flagged, shownTerms)) {
+      const others = raftStates({ ...bounds, hasLeader: (term) => terms.includes(`${term}`) });
+      const logsOf = (servers: readonly RaftServer[]): string =>
+        servers
+          .map(({ log }) => log)
+          .sort()
+          .join();
+      const byLogs = groupBy(others, logsOf);
+      // A follower may have moved on to a later term without any leader.
+      const leadsTo = (from: RaftServer, to: RaftServer): boolean =>
+        from.log === to.log && (to.isLeader ? from.isLeader && from.term === to.term : from.term <= to.term);
+      const isReached = (servers: readonly RaftServer[]): boolean =>
+        (byLogs.get(logsOf(servers)) ?? []).some((other) =>
+          ORDERS.some((order) => servers.every((server, i) => leadsTo(other[order[i]!]!, server))),
+        );
+      expect(states.filter(isReached)).toEqual([]);
+    }
+  });
+
   it('calls nearly all other sets of three logs impossible', () => {
-    expect(missedFraction('raft', threeLogs, lineOf)).toBeLessThan(0.02);
+    expect(missedFraction('raft', threeLogs, raftLine)).toBeLessThan(0.02);
   });
 });
 
 describe('Zab', () => {
-  const zxidsOf = (history: string): string[] =>
-    [...history].map((epoch, offset) => `${epoch}.${offset - history.indexOf(epoch) + 1}`);
   const lineOf = (history: string): string => zxidsOf(history).join(' ') || '-';
   const threeNodes = zabStates(3, 4, 3);
   const histories = threeNodes.map((nodes) => nodes.map(({ history }) => history).sort());
@@ -133,19 +219,13 @@ it('passes the reachable states of three or five Paxos acceptors, whichever of t
 
 describe('the quorum store', () => {
   it('passes the reachable vector clocks of three writes', () => {
-    const copyOf = (clock: readonly number[]): string =>
-      `x=w${clock.join('')} [${clock.map((counter, i) => `${NAMES[i]}:${counter}`).join(' ')}]`;
-    const states = sampleOf(quorumStates(3), 4_000).map((replicas) =>
-      replicas.map((held) => held.map(copyOf).join(', ')),
-    );
+    const copyOf = (clock: readonly number[]): string => `x=w${clock.join('')} ${clockText(clock)}`;
+    const states = sampleOf(
+      quorumHistories([2, 1, 1])
+        .filter(({ length }) => length === 3)
+        .flatMap(quorumStates),
+      4_000,
+    ).map((replicas) => replicas.map((held) => held.map(copyOf).join(', ')));
     expectPossible('quorum', states);
-  });
-
-  it('passes any three writes, whichever of their version numbers are given', () => {
-    const lines = ['-', 'x=p', 'x=p v1', 'x=q', 'x=q v2', 'x=r', 'x=r v3'];
-    expectPossible(
-      'quorum',
-      lines.flatMap((a) => lines.flatMap((b) => lines.map((c) => [a, b, c]))),
-    );
   });
 });

@@ -21,6 +21,10 @@ describe('Figure 7', () => {
     expect(columnsOf(rows, 20).get('')).toMatchObject({ first: 1, last: 12 });
   });
 
+  it('says where to type another state', () => {
+    expect(captionAt(figure.model, figure.at).note).toBe('To type your own, click “settings”.');
+  });
+
   it('ends with the leader’s log on every server', () => {
     const logs = logsOf(new Lecture(figure.model, figure.model.events.length - 1));
     expect(new Set(logs.map((log) => log.slice(3)))).toEqual(new Set(['1 1 1 4 4 5 5 6 6 6 8']));
@@ -54,7 +58,7 @@ it('begins a written state of Raft with one candidate', () => {
 
 it('does not count the vote of a Zab node that is down', () => {
   const shown = enter('zab', 'A: 1.1', 'B: 1.1-1.3, down', 'C: 1.1 1.2');
-  expect(captionOf(shown)).toBe('The run starts from the given state, in which B is down.');
+  expect(captionAt(shown.model, shown.at).note).toBe('B is down.');
   expect(shown.told).toContain('C, so it becomes the prospective leader');
 });
 
@@ -86,9 +90,21 @@ it('lets a late Paxos request reach the acceptors that have not promised the cho
 it.each([
   ['paxos', 'A: accepted X in 1', 'B: accepted Y in 2', 'C: -'],
   ['raft', 'A: 1 2', 'B: 1', 'C: 1'],
-])('says that a state of %s passes the checks, and that this is no proof', (protocol, ...lines) => {
+])('calls a state of %s possible, as far as the checks can tell', (protocol, ...lines) => {
   const { model, at } = enter(protocol, ...lines);
-  expect(captionAt(model, at).note).toContain('passes every check, which does not prove');
+  const { text, note } = captionAt(model, at);
+  expect(`${text} ${note}`).toContain('This state is possible, as far as the checks can tell.');
+  expect(note ?? '').not.toContain('settings');
+});
+
+it.each([
+  ['raft', 'S1: 1 2 4', 'S2: 1 2 4', 'S3: 1 2 4', 'S4: 1', 'S5: 1 3, leader of term 5'],
+  ['paxos', 'a: (20, x)', 'b: -', 'c: (22, y)', 'd: (20, x)', 'e: (18, x)'],
+])('says first that a state of %s needs unseen events', (protocol, ...lines) => {
+  const { model, at } = enter(protocol, ...lines);
+  const { text, note } = captionAt(model, at);
+  expect(text).toBe('This state is possible only through events that it does not show.');
+  expect(note).toContain('An unseen');
 });
 
 it('gives a bare ballot number to the only node that proposes in it', () => {

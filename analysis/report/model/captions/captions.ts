@@ -9,7 +9,7 @@ import { listed, sentences, subject } from '../../../../protocols/parts/narratio
 import { isIntroductionName } from '../../../../scenarios/introductions.js';
 import { topicOf, type Caption, type CaptionDraft } from './caption.js';
 import { faultCaption, lifecycleCaption } from './fault-captions.js';
-import { givenStateNote, givenStateOpening } from './given-state-captions.js';
+import { givenStateOpening, withStateVerdict } from './given-state-captions.js';
 import { Glossary } from './glossary.js';
 import { lossCaption } from './loss-captions.js';
 import { lostCommitCaption } from '../lost-commits.js';
@@ -131,10 +131,9 @@ class CaptionScan implements CaptionSequence {
   }
 }
 
-/** If nothing happens in a given state, its conclusion is the only caption that is shown, so it gets the opening's note. */
 function endingAt(model: RunModel, at: number, own: CaptionDraft | null): CaptionDraft | null {
   const result = resultCaption(model, at, STOPPING_KINDS.has(model.events[at]!.kind) ? own?.nodes : []);
-  return result !== null && model.timeOf(at) === 0 ? { ...result, ...givenStateNote(model) } : result;
+  return result !== null && model.timeOf(at) === 0 ? withStateVerdict(model, result) : result;
 }
 
 function draftAt(model: RunModel, at: number, origin: RequestOrigin | undefined): CaptionDraft | null {
@@ -278,7 +277,11 @@ function problemOf(model: RunModel): string | undefined {
 
 function openingCaption(model: RunModel): Caption {
   const problem = problemOf(model);
-  if (problem === undefined) return { ...plainCaption('opening', opening(model)), ...givenStateNote(model) };
+  if (problem === undefined && model.record.header.state !== undefined) {
+    const { text, ...note } = givenStateOpening(model);
+    return { ...plainCaption('opening', text), ...note };
+  }
+  if (problem === undefined) return plainCaption('opening', opening(model));
   const { clients } = model;
   const askers =
     clients.length === 0 ? '' : ` ${subject(clients, 'is a client, and sends', 'are clients, and send')} requests.`;
@@ -289,7 +292,6 @@ function openingCaption(model: RunModel): Caption {
 function opening(model: RunModel): string {
   const { nodes, clients, parts } = model;
   if (parts.length > 0) return `Requests pass through ${listed(parts.map(({ name }) => name))}`;
-  if (model.record.header.state !== undefined) return givenStateOpening(model);
   const start = nodes.length === 1 ? `The node ${nodes[0]} starts` : `${nodes.length} nodes start`;
   if (setupEndOf(model) >= 0) return `${start}, and the set-up phase begins`;
   return clients.length === 0 ? start : `${start}, with ${counted(clients.length, 'client')}`;

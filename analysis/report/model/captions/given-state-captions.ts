@@ -1,25 +1,52 @@
 import { DOWN_AT_START } from '../../../../engine/protocol/given-state.js';
 import { listed, subject } from '../../../../protocols/parts/narration.js';
+import { givenStateName } from '../../../../scenarios/introductions.js';
 import type { RunModel } from '../run-model.js';
 import type { CaptionDraft } from './caption.js';
 
-const NO_PROOF = 'The state passes every check, which does not prove that a run can reach it.';
+type Words = Pick<CaptionDraft, 'text' | 'note'>;
+
+const POSSIBLE = 'This state is possible, as far as the checks can tell';
+const NEEDS_UNSEEN_EVENTS = 'This state is possible only through events that it does not show';
+const WHERE_TO_TYPE = 'To type your own, click “settings”.';
 /** A longer note would leave no room for the logs. */
 const LINES_MAX = 7;
 
-export function givenStateOpening({ events, lastAt }: RunModel): string {
+/** Gives the verdict on a state that has passed its checks, and says what it assumes. Returns null for any other run. */
+export function possibleStateCaption({ record: { header, footer }, events, lastAt }: RunModel): Words | null {
+  if (header.state === undefined || footer.violations.some(({ time }) => time === 0)) return null;
   const down = events.slice(0, lastAt(0) + 1).flatMap(({ why, node }) => (why === DOWN_AT_START ? node! : []));
-  return `The run starts from the given state${down.length === 0 ? '' : `, in which ${subject(down, 'is', 'are')} down`}`;
+  const notes = [
+    header.stateUnseenEvents,
+    header.stateAssumption,
+    down.length === 0 ? undefined : `${subject(down, 'is', 'are')} down.`,
+  ];
+  const note = notes.filter((sentence) => sentence !== undefined).join(' ');
+  return {
+    text: header.stateUnseenEvents === undefined ? POSSIBLE : NEEDS_UNSEEN_EVENTS,
+    ...(note !== '' && { note }),
+  };
 }
 
-/** Says what was assumed of a possible state, and what its checks prove. */
-export function givenStateNote({ record: { header, footer } }: RunModel): Pick<CaptionDraft, 'note'> {
-  const passes = header.state !== undefined && footer.violations.every(({ time }) => time !== 0);
-  return passes ? { note: [header.stateAssumption ?? [], NO_PROOF].flat().join(' ') } : {};
+/** The first caption of a run with a given state. A built-in example also says where to type another state. */
+export function givenStateOpening(model: RunModel): Words {
+  const { scenario, protocol, settings } = model.record.header;
+  const words = possibleStateCaption(model) ?? { text: 'The run starts from the given state' };
+  const isExample = scenario === givenStateName(protocol) && settings?.['state'] === undefined;
+  return isExample ? { ...words, note: `${words.note ?? ''} ${WHERE_TO_TYPE}`.trim() } : words;
+}
+
+/** If nothing happens in a given state, its conclusion is the only caption that is shown, so it gets the verdict too. */
+export function withStateVerdict(model: RunModel, conclusion: CaptionDraft): CaptionDraft {
+  const verdict = possibleStateCaption(model);
+  if (verdict === null) return conclusion;
+  const { text, note = '' } = verdict;
+  if (text === NEEDS_UNSEEN_EVENTS) return { ...conclusion, text, note: `${note} ${conclusion.text}.` };
+  return { ...conclusion, note: `${text}. ${note}`.trim() };
 }
 
 /** Names every violation of an impossible state. If there are several, the note has one line for each. */
-export function impossibleStateCaption({ record }: RunModel): Pick<CaptionDraft, 'text' | 'note'> {
+export function impossibleStateCaption({ record }: RunModel): Words {
   const violations = record.footer.violations.filter(({ time }) => time === 0);
   const properties = listed(violations.map(({ property }) => `“${property}”`));
   const text = `This state is impossible. It violates ${properties}`;

@@ -5,23 +5,20 @@ import { readEmbeddedRun } from './source/embedded-run.js';
 import { EngineInPage } from './source/engine-in-page.js';
 import { resolveFragment } from './source/address.js';
 import { ownLesson as lesson } from './source/own-lesson.js';
-import { makePageState, Page } from './app/page.js';
+import { Page } from './app/page.js';
+import { PageState } from './app/page-state.js';
+import { currentVisit, onVisit } from './source/visit.js';
 
 async function start(root: HTMLElement): Promise<void> {
   const embedded = await readEmbeddedRun(document, RUN_ELEMENT_ID);
   const own = lesson === null ? (embedded?.ok === true ? embedded.record.own : undefined) : programOf(lesson);
-  const shown = makePageState(new EngineInPage(document, own), embedded);
-  // Use the URL from the event, because the view may have overwritten `location` in the meantime.
-  addEventListener('hashchange', ({ newURL }) => void shown.follow(new URL(newURL).hash));
-  render(<Page shown={shown} />, root);
-  await shown.follow(
-    resolveFragment(
-      location.search,
-      location.hash,
-      lesson?.exercise?.name ?? lesson?.file ?? null,
-      lesson?.exercise === undefined ? 'lesson' : 'exercise',
-    ),
-  );
+  const state = new PageState(new EngineInPage(document, own), embedded);
+  const name = lesson?.exercise?.name ?? lesson?.file ?? null;
+  const resolved = (hash: string): string =>
+    resolveFragment(location.search, hash, name, lesson?.exercise === undefined ? 'lesson' : 'exercise');
+  onVisit((visit) => void state.follow(visit, visit.hash || resolved('')));
+  render(<Page state={state} />, root);
+  await state.follow(currentVisit(), resolved(location.hash));
 }
 
 /** Returns a script that adds a user's lesson to the built-in ones. */

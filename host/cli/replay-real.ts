@@ -2,7 +2,7 @@ import { UsageError } from '../../base/errors.js';
 import type { Settings } from '../../harness/index.js';
 import { TextPieces } from '../input/files/text-pieces.js';
 import { standardInput } from '../input/files/text-stream.js';
-import { looksLikeRepro } from '../workers/jobs/replay-job.js';
+import { looksLikeRepro } from '../../analysis/diagnosis/repro/file-kind.js';
 import { RunawayHandler } from '../workers/pool/executor.js';
 import { replayOnRealProcesses } from '../programs/index.js';
 import { realScreen } from '../../analysis/report/text/real-screen.js';

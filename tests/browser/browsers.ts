@@ -13,7 +13,7 @@ export interface InstalledBrowser {
 }
 
 /** Preferences that stop Firefox from using the network or prompting the user. */
-const FIREFOX_SETTINGS = [
+export const FIREFOX_SETTINGS = [
   ['app.update.enabled', false],
   ['browser.shell.checkDefaultBrowser', false],
   ['browser.startup.homepage_override.mstone', 'ignore'],
@@ -33,7 +33,7 @@ const CHROMIUM: InstalledBrowser = {
   arguments: (profile, url) => ['--headless', ...CHROMIUM_FLAGS, `--user-data-dir=${profile}`, url],
 };
 
-const FIREFOX: InstalledBrowser = {
+export const FIREFOX: InstalledBrowser = {
   name: 'Firefox',
   path: process.env['FIREFOX_PATH'] ?? '/usr/bin/firefox-esr',
   arguments: (profile, url) => ['--headless', '--no-remote', '--profile', profile, url],

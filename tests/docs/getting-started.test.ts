@@ -50,7 +50,7 @@ describe(PAGE, { timeout: 300_000 }, () => {
   it('shows commands', () => expect(fences.flatMap(commandsOf)).not.toEqual([]));
 
   it('`open` serves the run', async () => {
-    const args = [`${root}bin/splitbrain.js`, ...shownArguments('splitbrain', 'open')];
+    const args = [`${root}bin/splitbrain.js`, ...shownArguments('splitbrain', 'open'), '--port', '0'];
     const child = spawn(process.execPath, args, { cwd: place.path('.'), stdio: ['ignore', 'pipe', 'inherit'] });
     onTestFinished(() => void child.kill());
     const printed = String(await Promise.race([once(child.stdout, 'data'), once(child, 'exit')]));

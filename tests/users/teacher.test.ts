@@ -8,7 +8,7 @@ afterAll(() => place.remove());
 
 /** Serves a lesson until the test ends, and returns the address that the command prints. */
 async function open(lesson: string): Promise<string> {
-  const server = place.start(['open', lesson]);
+  const server = place.start(['open', lesson, '--port', '0']);
   onTestFinished(() => void server.kill());
   let printed = '';
   for await (const [chunk] of on(server.stdout!, 'data', { close: ['end'] })) {

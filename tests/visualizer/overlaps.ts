@@ -41,3 +41,24 @@ export function overlapsIn(page: Page, selector: string): Promise<string[]> {
     );
   });
 }
+
+/**
+ * Returns the elements that are outside the window or lie under another element.
+ *
+ * @param mayScroll true if the user may have to scroll to an element
+ */
+export function covered(page: Page, selector: string, mayScroll: boolean): Promise<string[]> {
+  return page.locator(selector).evaluateAll(
+    (elements, mayScroll) =>
+      elements.flatMap((element) => {
+        if (!element.checkVisibility({ visibilityProperty: true }) || element.closest('.visually-hidden')) return [];
+        if (mayScroll) element.scrollIntoView({ block: 'center' });
+        const { x, y, width, height } = element.getClientRects()[0]!;
+        const isOnTop = [0.25, 0.75].every((part) =>
+          element.contains(document.elementFromPoint(x + part * width, y + part * height)),
+        );
+        return isOnTop ? [] : [element.outerHTML.slice(0, 100)];
+      }),
+    mayScroll,
+  );
+}

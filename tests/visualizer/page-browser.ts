@@ -3,14 +3,19 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core';
+import { chromium, firefox, type Browser, type BrowserContextOptions, type Page } from 'playwright-core';
 import { vi } from 'vitest';
 import { CHROMIUM_FLAGS, CHROMIUM_PATH } from '../browser/chromium-flags.js';
+import { FIREFOX, FIREFOX_SETTINGS } from '../browser/browsers.js';
+
+/** True if `SPLITBRAIN_TEST_BROWSER` asks for Firefox in place of Chromium. */
+export const isFirefox = process.env['SPLITBRAIN_TEST_BROWSER'] === 'firefox';
+const BROWSER_PATH = isFirefox ? FIREFOX.path : CHROMIUM_PATH;
 
 /** True if the browser tests should be skipped. They are never skipped in CI. */
-export const browserMissing = !existsSync(CHROMIUM_PATH) && process.env['CI'] === undefined;
+export const browserMissing = !existsSync(BROWSER_PATH) && process.env['CI'] === undefined;
 
-if (browserMissing) console.warn(`skipping visualizer tests: no browser found at ${CHROMIUM_PATH}`);
+if (browserMissing) console.warn(`skipping visualizer tests: no browser found at ${BROWSER_PATH}`);
 
 /** Returns the built visualizer. The global test setup rebuilds it if its sources changed. */
 export function shippedPage(): Promise<string> {
@@ -23,7 +28,10 @@ export function shippedVerdictProgram(): Promise<string> {
 }
 
 export function launchBrowser(): Promise<Browser> {
-  return chromium.launch({ executablePath: CHROMIUM_PATH, args: [...CHROMIUM_FLAGS] });
+  if (!isFirefox) return chromium.launch({ executablePath: BROWSER_PATH, args: [...CHROMIUM_FLAGS] });
+  // This channel drives an unpatched Firefox through WebDriver BiDi. Playwright 1.65 needs a command that the ESR lacks.
+  const firefoxUserPrefs = Object.fromEntries(FIREFOX_SETTINGS);
+  return firefox.launch({ channel: 'moz-firefox', executablePath: BROWSER_PATH, firefoxUserPrefs });
 }
 
 /** Waits until the browser has drawn the page. */
@@ -44,13 +52,22 @@ export async function openAddress(browser: Browser, address: string): Promise<Op
 /** Follows a link to a run within an open page. That resets the view, and is much cheaper than opening a new page. */
 export async function follow(page: Page, address: string): Promise<void> {
   const old = await page.locator('main').elementHandle();
-  await page.evaluate((hash) => {
-    // The page may already have this address.
-    history.replaceState(null, '', '#');
-    location.hash = hash;
-  }, address);
+  // A link to the present address would do nothing.
+  await page.evaluate((hash) => (location.hash = hash === location.hash ? `${hash}&` : hash), address);
   await page.waitForFunction((main) => !main!.isConnected, old);
   await settle(page);
+}
+
+/** Drops a file on the page. */
+export async function drop(page: Page, name: string, content: string | Uint8Array): Promise<void> {
+  await page.evaluate(
+    ([file, base64]) => {
+      const dataTransfer = new DataTransfer();
+      dataTransfer.items.add(new File([Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0))], file));
+      document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
+    },
+    [name, Buffer.from(content).toString('base64')] as const,
+  );
 }
 
 /** Brings up one of Inspect's tabs. */

@@ -1,23 +1,21 @@
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
-import type { Browser, Page } from 'playwright-core';
+import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Workplace } from '../host/cli/workplace.js';
-import { browserMissing, digestIn, launchBrowser, openAddress, openPage, type OpenedPage } from './page-browser.js';
+import {
+  browserMissing,
+  digestIn,
+  drop,
+  launchBrowser,
+  openAddress,
+  openPage,
+  type OpenedPage,
+} from './page-browser.js';
+import { UNKNOWN_FILES } from '../host/cli/unknown-files.js';
 
 const RUN = ['raft/bug-stale-read', '--seed', '2', '--bug', 'reads-local'];
 const SOON = { timeout: 30_000 };
-
-async function drop(page: Page, name: string, content: string | Uint8Array): Promise<void> {
-  await page.evaluate(
-    ([file, bytes]) => {
-      const dataTransfer = new DataTransfer();
-      dataTransfer.items.add(new File([new Uint8Array(bytes)], file));
-      dispatchEvent(new DragEvent('drop', { dataTransfer }));
-    },
-    [name, [...Buffer.from(content)]] as const,
-  );
-}
 
 describe.skipIf(browserMissing)('exporting and dropping files', () => {
   let browser: Browser;
@@ -118,17 +116,20 @@ describe.skipIf(browserMissing)('exporting and dropping files', () => {
   });
 
   it.each([
-    ['notes.txt', 'hello', 'a history'],
     [
       'odd.jsonl',
       '{"type":"invoke","process":0,"f":"fly","value":1}',
       'no model supports the operations in odd.jsonl: fly',
     ],
+    ...Object.entries(UNKNOWN_FILES).map(
+      ([name, content]) => [name, content, `${name} is not a trace, repro, scenario, lesson or history`] as const,
+    ),
+    ['script.txt', 'protocol: raft\n\ntick n1\n', 'npx splitbrain open script.txt'],
     ['latin.yaml', Uint8Array.of(0x61, 0xe4, 0x62), 'latin.yaml:1:2: the byte 0xe4 is not valid UTF-8'],
     ['cut.gz', gzipSync('name: x').subarray(0, 14), 'corrupt or truncated'],
     ['mine.ts', 'export {}', 'npx splitbrain open mine.ts'],
   ])('explains why %s cannot be opened', async (name, content, says) => {
     await drop(opened.page, name, content);
-    await expect.poll(() => opened.page.locator('main').innerText(), SOON).toContain(says);
+    await expect.poll(() => opened.page.locator('.error-over-page').innerText(), SOON).toContain(says);
   });
 });

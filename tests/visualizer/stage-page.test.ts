@@ -12,6 +12,7 @@ import {
   settle,
   type OpenedPage,
 } from './page-browser.js';
+import { covered } from './overlaps.js';
 
 const SCREENS = [
   { width: 1280, height: 720 },
@@ -19,27 +20,6 @@ const SCREENS = [
   { width: 390, height: 844 },
 ];
 const CONTROLS = 'button, select, input, a[href], summary';
-
-/**
- * Returns the elements that are outside the window or lie under another element.
- *
- * @param mayScroll true if the user may have to scroll to an element
- */
-function covered(page: Page, selector: string, mayScroll: boolean): Promise<string[]> {
-  return page.locator(selector).evaluateAll(
-    (elements, mayScroll) =>
-      elements.flatMap((element) => {
-        if (!element.checkVisibility({ visibilityProperty: true }) || element.closest('.visually-hidden')) return [];
-        if (mayScroll) element.scrollIntoView({ block: 'center' });
-        const { x, y, width, height } = element.getClientRects()[0]!;
-        const isOnTop = [0.25, 0.75].every((part) =>
-          element.contains(document.elementFromPoint(x + part * width, y + part * height)),
-        );
-        return isOnTop ? [] : [element.outerHTML.slice(0, 100)];
-      }),
-    mayScroll,
-  );
-}
 
 describe.skipIf(browserMissing)('the Stage', () => {
   let browser: Browser;

@@ -5,9 +5,9 @@ import type { Signal } from '@preact/signals';
 import type { PageRecord } from '../../analysis/report/embed/embed-run.js';
 import { isTakenOver } from '../../analysis/report/model/original-run.js';
 import { StageHeader, StageSummary } from '../header/stage-header.js';
-import { stepOfRun, type LessonPlayer } from '../lesson-panel/lesson-player.js';
+import type { LessonPlayer } from '../lesson-panel/lesson-player.js';
 import { openingStop } from '../playback/caption-stops.js';
-import { openStep, showPointOfInterest } from '../playback/initial-view.js';
+import { showPointOfInterest } from '../playback/initial-view.js';
 import { autoplay, keepPlaying } from '../playback/keep-playing.js';
 import { Scrubber } from '../scrubber/scrubber.js';
 import { Stage } from '../screens/stage.js';
@@ -18,9 +18,10 @@ import { Inspect } from '../screens/inspect.js';
 import { listenToKeys } from './keys.js';
 import { lazy } from '../widgets/lazy.js';
 import { prepareSeeking } from './prepare-seeking.js';
-import { openAddress, syncAddress } from '../view/view-address.js';
+import { noteViewOnLeaving, openAddress, syncAddress } from '../view/view-address.js';
 import { RunContext, type ViewContext } from '../view/view-context.js';
 import { debuggingView, type ViewMode } from '../view/view-mode.js';
+import { currentVisit } from '../source/visit.js';
 
 const Branches = lazy(async () => (await import('../interactive/branches.js')).Branches);
 const StageBranches = lazy(async () => (await import('../interactive/branches.js')).StageBranches);
@@ -29,13 +30,13 @@ const RunSummary = lazy(async () => (await import('../header/run-header.js')).Ru
 const Explain = lazy(async () => (await import('../screens/explain.js')).Explain);
 
 export interface AppProps extends ShownRun {
-  /** The current view. It belongs to the page, so that it stays the same from one lesson step to the next. */
   readonly viewMode: Signal<ViewMode>;
 }
 
 /** The root component for viewing one run. */
 export function App(props: AppProps): JSX.Element {
-  const { live, address, lesson, back } = props;
+  const { live, address, lesson, exercise } = props;
+  const visit = useMemo(currentVisit, []);
   const branch = live?.shown.value;
   const record = branch?.record ?? props.record;
   const latest = useRef<ViewContext | null>(null);
@@ -54,25 +55,27 @@ export function App(props: AppProps): JSX.Element {
     if (view.viewMode.peek() === 'explain') view.viewMode.value = debuggingView(record);
   }, [record]);
   // Lessons and exercises choose their runs and manage the URL themselves.
-  const isFree = lesson === undefined && back === undefined;
+  const isFree = lesson === undefined && exercise === undefined;
   const placedView = placedViewOf(address);
-  useEffect(() => {
-    document.title = `${record.header.scenario} · seed ${record.header.seed} · splitbrain`;
-  }, [record]);
+  useEffect(() => void (document.title = `${titleOf(props, record)} · splitbrain`), [record]);
+  // On a phone, the previous content may have been scrolled.
+  useLayoutEffect(() => void scrollTo(0, 0), []);
   // Use a layout effect so that keyboard shortcuts work from the first paint.
   useLayoutEffect(() => listenToKeys(view, lesson), [view]);
   useEffect(() => prepareSeeking(view), [view]);
   useEffect(() => keepPlaying(view), [view]);
-  useEffect(() => (isFree ? syncAddress(view) : undefined), [view]);
+  useEffect(() => (isFree ? syncAddress(view, visit) : undefined), [view]);
+  useLayoutEffect(() => noteViewOnLeaving(view, visit), [view]);
   useLayoutEffect(() => {
     // A given state is a question, so it stays until the presenter acts.
-    if (isStage && lesson === undefined && placedView === null && record.header.state === undefined) autoplay(view);
+    const opensPlaying = isStage && lesson === undefined && placedView === null && record.header.state === undefined;
+    if (opensPlaying || props.wasPlaying === true) autoplay(view);
   }, [address]);
   return (
     <RunContext.Provider value={view}>
       <RootClasses names={`${isStage ? 'on-stage' : ''} ${lesson === undefined ? '' : 'in-lesson'}`} />
-      {back === undefined ? null : (
-        <button type="button" class="back" onClick={back}>
+      {exercise === undefined ? null : (
+        <button type="button" class="back" onClick={() => history.back()}>
           ← back to the exercise
         </button>
       )}
@@ -81,10 +84,11 @@ export function App(props: AppProps): JSX.Element {
       <BranchRow live={live} lesson={lesson} isStage={isStage} />
       <Notices
         notices={[
-          ...rulesNotices(record),
+          ...savedRunNotices(record),
           ...warnings,
           ...missing,
           ...props.notices,
+          ...(isFree ? (props.record.notes ?? []) : []),
           ...(record.narration?.problems ?? []),
         ]}
       />
@@ -122,8 +126,13 @@ function BranchRow(props: {
   return <div class="stage-branches">{branches ?? (lesson === undefined ? <StageSummary /> : null)}</div>;
 }
 
-function rulesNotices({ about }: PageRecord): string[] {
-  if (about?.earlierRules === undefined) return [];
+function titleOf({ lesson, exercise }: AppProps, { header }: PageRecord): string {
+  return lesson?.lesson.title ?? exercise ?? `${header.scenario} · seed ${header.seed}`;
+}
+
+/** Returns the notices that compare a run with the file or the link from which it was opened. */
+function savedRunNotices({ about, difference }: PageRecord): string[] {
+  if (about?.earlierRules === undefined) return difference === undefined ? [] : [difference];
   const { missingViolation } = about.earlierRules;
   if (missingViolation === undefined) return [EARLIER_RULES_NOTE];
   return [`the saved run violated ${missingViolation}, and this one does not; ${NO_EVIDENCE_OF_FIX}`];
@@ -154,10 +163,13 @@ function RootClasses({ names }: { readonly names: string }): null {
 }
 
 function firstView({ record, live, lesson, viewMode }: AppProps): ViewContext {
-  const view = createView(record, live, lesson === undefined, viewMode);
+  const branch = live?.shown.peek();
+  const view = {
+    ...createView(branch?.record ?? record, live, lesson === undefined, viewMode),
+    differsAt: branch?.fork?.sameEvents ?? null,
+  };
   showPointOfInterest(view);
-  if (lesson !== undefined)
-    openStep(view, stepOfRun(lesson.lesson, lesson.index.peek())?.until ?? null, lesson.step.peek().focus);
+  if (lesson !== undefined) lesson.openStep(view);
   else if (viewMode.peek() === 'stage') view.player.waitAt(openingStop(view.model));
   return view;
 }

@@ -15,21 +15,15 @@ export interface ShownRun {
   readonly address: Pick<Address, 'view'> | null;
   /** The lesson that this run belongs to. */
   readonly lesson?: LessonPlayer;
-  /** Increases each time a run or a lesson step is opened, which remounts the view. */
-  readonly visit?: number;
-  /** Returns to the exercise from which this run was opened. */
-  readonly back?: () => void;
-}
-
-interface ShownHistory {
-  readonly history: HistoryVerdictProps;
-  /** A counter used as the component key, so that each dropped file starts with a fresh model selection. */
-  readonly drop: number;
+  /** True if the run was playing when the user left it. */
+  readonly wasPlaying?: boolean;
+  /** The title of the exercise from which this run was opened. */
+  readonly exercise?: string;
 }
 
 export type Content =
   | ShownRun
   | CatalogueProps
-  | ShownHistory
+  | { readonly history: HistoryVerdictProps }
   | { readonly playground: PlaygroundProps }
   | { readonly problem: RunProblem };

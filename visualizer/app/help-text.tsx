@@ -28,6 +28,7 @@ const KEYS: Keys = [
   ['i', 'switch between the Stage and Inspect'],
   ['t', 'presentation mode: large text, fewer panels'],
   ['1 – 9', 'select a node'],
+  ['Tab, Enter', 'go to a node, a client or a message; open its actions'],
   ['Esc', 'close this help; clear the selection'],
   ['?', 'show this help'],
 ];
@@ -38,7 +39,7 @@ const LIVE_KEYS: Keys = [
   ['u', 'fire its timer now'],
   ['j, w, y', 'advance its clock by 1 s; crash it and wipe its disk; start a twin'],
   ['d, l, b, k', 'deliver, drop, duplicate or delay the message'],
-  ['h', 'heal the network'],
+  ['g, h', 'split the network into two groups; heal it'],
   ['a, e', 'send a client request; list pending events or, on the Stage, select the next message'],
 ];
 
@@ -85,8 +86,8 @@ function DiagramSymbols({ isExplained }: { readonly isExplained: boolean }): JSX
   return (
     <>
       <p>
-        In the diagrams, scroll to zoom, drag to pan, and drag along the top to move the cursor. Click an event or a
-        message to jump to it. The events that caused it are drawn in the cursor’s colour and listed under{' '}
+        In the diagrams, scroll to zoom, drag to pan, and drag along the top to move the cursor. Click an event to jump
+        to it, or a message for its actions. The events that caused it are drawn in the cursor’s colour and listed under{' '}
         <em>Causal chain</em>.
       </p>
       <p>

@@ -1,12 +1,18 @@
 import { goTo, step, switchView } from '../playback/go-to.js';
-import { actionsNow, intervene, selectNextMessage, toggleTool } from '../interactive/manual-actions.js';
+import { actionsNow, intervene, nodeOfKey, selectNextMessage, toggleTool } from '../interactive/manual-actions.js';
 import type { LessonPlayer } from '../lesson-panel/lesson-player.js';
 import { nextCaption, previousCaption } from '../playback/caption-keys.js';
 import { clearSelection, togglePlay } from '../playback/keep-playing.js';
 import { togglePresenting } from '../view/presentation-mode.js';
-import type { ViewContext } from '../view/view-context.js';
+import type { Tool, ViewContext } from '../view/view-context.js';
+import { focusActions } from '../scene/selectable.js';
 
 type Shortcuts = Readonly<Record<string, (view: ViewContext, event: KeyboardEvent) => unknown>>;
+
+/** The controls that the space bar activates. */
+const TAKES_SPACE = 'button, summary, input[type="checkbox"]';
+
+const TOOL_KEYS: Readonly<Record<string, Tool>> = { a: 'request', e: 'pending', g: 'split' };
 
 /** The keys that have another meaning on the Stage. Remotes send either Page Down and Page Up, or the arrow keys. */
 const STAGE_SHORTCUTS: Shortcuts = {
@@ -16,7 +22,10 @@ const STAGE_SHORTCUTS: Shortcuts = {
   PageUp: previousCaption,
   n: nextCaption,
   p: previousCaption,
-  e: selectNextMessage,
+  e: (view) => {
+    selectNextMessage(view);
+    focusActions();
+  },
 };
 
 const SHORTCUTS: Shortcuts = {
@@ -51,7 +60,7 @@ export function listenToKeys(view: ViewContext, lesson: LessonPlayer | undefined
   // A click by the keyboard has a `detail` of 0, and keeps the focus.
   const onClick = ({ detail, target }: MouseEvent): void => {
     if (detail === 0 || !(target instanceof Element)) return;
-    const control = target.closest<HTMLElement>('button, .question input');
+    const control = target.closest<HTMLElement>('button, summary, input[type="checkbox"], .question input');
     if (control?.closest('dialog') === null) control.blur();
   };
   addEventListener('keydown', onKey);
@@ -78,8 +87,7 @@ function handleKey(event: KeyboardEvent, view: ViewContext): boolean {
     return true;
   }
   if (helpOpen.value) return false;
-  // If a button has focus, let the space bar activate the button.
-  if (event.key === ' ' && event.target instanceof HTMLButtonElement) return false;
+  if (event.key === ' ' && event.target instanceof Element && event.target.matches(TAKES_SPACE)) return false;
   const shortcut = (view.viewMode.value === 'stage' ? STAGE_SHORTCUTS[event.key] : undefined) ?? SHORTCUTS[event.key];
   shortcut?.(view, event);
   return shortcut !== undefined || handleInterventionKey(event.key, view);
@@ -98,14 +106,17 @@ function zoom({ axis, player }: ViewContext, factor: number): void {
 function handleInterventionKey(key: string, view: ViewContext): boolean {
   const { live, model, pinnedNode, pinnedMessage } = view;
   if (live === null || view.viewMode.value === 'explain') return false;
-  const node = /^[1-9]$/.test(key) ? model.nodes[Number(key) - 1] : undefined;
+  const node = nodeOfKey(model.nodes, key);
   if (node !== undefined) {
     pinnedNode.value = node;
     pinnedMessage.value = null;
+    focusActions();
     return true;
   }
-  if (key === 'a' || key === 'e') {
-    toggleTool(view, key === 'e' ? 'pending' : 'request');
+  const tool = TOOL_KEYS[key];
+  if (tool !== undefined) {
+    toggleTool(view, tool);
+    focusActions();
     return true;
   }
   const action = actionsNow(view).find((one) => one.key === key);

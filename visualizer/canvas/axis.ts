@@ -36,18 +36,12 @@ export interface Axis {
  */
 export function createAxis(model: RunModel, past = 0.3): Axis {
   const mode = signal<AxisMode>('time');
-  const count = model.events.length;
-  const end = computed(() => (mode.value === 'time' ? model.endTime : count));
+  const end = computed(() => (mode.value === 'time' ? model.endTime : model.events.length));
   const from = signal(0);
   const to = signal(model.endTime);
 
-  const ofTime = (time: number): number => {
-    if (mode.value === 'time') return time;
-    const at = model.lastAt(time);
-    const begin = model.timeOf(at);
-    const length = model.timeOf(at + 1) - begin;
-    return at + 1 + (length > 0 ? Math.min(1, (time - begin) / length) : 0);
-  };
+  const coordinates = coordinatesOf(model, mode);
+  const { ofTime, toTime } = coordinates;
   const show = (first: number, last: number): void => {
     const widthMin = mode.value === 'time' ? 200 : 8;
     const width = Math.max(widthMin, Math.min(end.value * 1.02, last - first));
@@ -58,12 +52,6 @@ export function createAxis(model: RunModel, past = 0.3): Axis {
     });
   };
   const fit = (): void => show(0, end.value);
-  const toTime = (coordinate: number): number => {
-    if (mode.value === 'time') return coordinate;
-    const at = Math.floor(coordinate) - 1;
-    const begin = model.timeOf(at);
-    return begin + (coordinate - 1 - at) * (model.timeOf(at + 1) - begin);
-  };
   return {
     mode,
     setMode(wanted) {
@@ -79,11 +67,7 @@ export function createAxis(model: RunModel, past = 0.3): Axis {
     from,
     to,
     end,
-    of: (at) => (mode.value === 'time' ? model.timeOf(at) : at + 1),
-    ofTime,
-    toTime,
-    lastAt: (coordinate) =>
-      mode.value === 'time' ? firstAbove(model.times, coordinate) - 1 : Math.min(count - 1, Math.floor(coordinate) - 1),
+    ...coordinates,
     show,
     fit,
     pan: (fraction) =>
@@ -96,5 +80,34 @@ export function createAxis(model: RunModel, past = 0.3): Axis {
       if (coordinate >= from.value && coordinate <= to.value) return;
       show(coordinate - width * past, coordinate + width * (1 - past));
     },
+  };
+}
+
+/** Returns the axis of a second run. It has the window of the first, and a change in either diagram moves both. */
+export function sharedAxis(first: Axis, model: RunModel): Axis {
+  return { ...first, ...coordinatesOf(model, first.mode) };
+}
+
+function coordinatesOf(model: RunModel, mode: Axis['mode']): Pick<Axis, 'of' | 'ofTime' | 'toTime' | 'lastAt'> {
+  const count = model.events.length;
+  const ofTime = (time: number): number => {
+    if (mode.value === 'time') return time;
+    const at = model.lastAt(time);
+    const begin = model.timeOf(at);
+    const length = model.timeOf(at + 1) - begin;
+    return at + 1 + (length > 0 ? Math.min(1, (time - begin) / length) : 0);
+  };
+  const toTime = (coordinate: number): number => {
+    if (mode.value === 'time') return coordinate;
+    const at = Math.floor(coordinate) - 1;
+    const begin = model.timeOf(at);
+    return begin + (coordinate - 1 - at) * (model.timeOf(at + 1) - begin);
+  };
+  return {
+    of: (at) => (mode.value === 'time' ? model.timeOf(at) : at + 1),
+    ofTime,
+    toTime,
+    lastAt: (coordinate) =>
+      mode.value === 'time' ? firstAbove(model.times, coordinate) - 1 : Math.min(count - 1, Math.floor(coordinate) - 1),
   };
 }

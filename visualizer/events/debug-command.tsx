@@ -13,7 +13,7 @@ export function DebugCommand({ at }: { readonly at: number }): JSX.Element | nul
   const { header, repro, replay } = model.record;
   const step = stepOf(model, at);
   if (step === undefined || repro === undefined || header.realTime === true || !showsFuture) return null;
-  const file = nameOfRun(header, 'repro.json');
+  const file = nameOfRun(model.record, 'repro.json');
   const command = `${replay ?? `npx splitbrain replay ${file}`} --break-at ${step.id}`;
   return (
     <div class="debug-command">

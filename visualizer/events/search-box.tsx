@@ -2,16 +2,20 @@ import type { JSX } from 'preact';
 import { useSignal } from '@preact/signals';
 import { parseSearch } from '../../analysis/report/model/search.js';
 import { variableChanges } from '../../analysis/report/model/variable-changes.js';
-import { goTo } from '../playback/go-to.js';
-import { useRun } from '../view/view-context.js';
+import { goTo, goToTime } from '../playback/go-to.js';
+import { useRun, type ViewContext } from '../view/view-context.js';
+import { useKept } from '../widgets/use-kept.js';
+import { parseDuration } from '../../engine/index.js';
 
 /** The event search. Enter goes to the next match, and Shift+Enter to the previous one. Both wrap around. */
 export function SearchBox(): JSX.Element {
   const view = useRun();
   const { model, player } = view;
-  const text = useSignal('');
+  const text = useKept('search', '');
   const isMissing = useSignal(false);
   const find = (by: 1 | -1): void => {
+    const isFound = goToPlace(view, text.value.trim());
+    if (isFound !== undefined) return void (isMissing.value = !isFound);
     const search = parseSearch(text.value);
     if (search === null) return;
     const { events, messages } = model;
@@ -40,7 +44,7 @@ export function SearchBox(): JSX.Element {
       <input
         type="search"
         aria-label="Find an event"
-        placeholder="message or variable"
+        placeholder="message, variable, #12 or 1.5s"
         title={`For example: ${model.messages.types[0] ?? 'timer'} node:${model.nodes.at(-1) ?? 'n1'}, or changes:NAME`}
         value={text.value}
         onInput={(event) => {
@@ -59,4 +63,22 @@ export function SearchBox(): JSX.Element {
       </span>
     </form>
   );
+}
+
+/**
+ * Goes to an event such as `#12`, or to a time such as `1.5s`. Returns false if the run has no such place, and undefined
+ * if the text names none.
+ */
+function goToPlace(view: ViewContext, text: string): boolean | undefined {
+  const { model } = view;
+  if (/^#\d+$/.test(text)) {
+    const at = model.positionOf(Number(text.slice(1)));
+    if (at !== undefined) goTo(view, at);
+    return at !== undefined;
+  }
+  // A number without a unit may be a value in a message.
+  const time = /[a-z]$/.test(text) ? parseDuration(text) : undefined;
+  if (time === undefined) return undefined;
+  if (time <= model.endTime) goToTime(view, time);
+  return time <= model.endTime;
 }

@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
-import { useSignal, type Signal } from '@preact/signals';
+import { type Signal } from '@preact/signals';
 import { formatSeconds } from '../../base/format-time.js';
 import { legible } from '../../checkers/report/legible.js';
 import type { SourcePosition } from '../../analysis/diagnosis/index.js';
@@ -11,6 +11,7 @@ import { revealLine } from '../events/story-panel.js';
 import { goTo } from '../playback/go-to.js';
 import type { KeySteps, PlacedFact, PlacedStep } from './explanation-of.js';
 import { SourcePanel } from './source-panel.js';
+import { useKept } from '../widgets/use-kept.js';
 
 interface KeyStepProps {
   /** Null while the engine is searching for them. */
@@ -33,12 +34,13 @@ export function KeyStepPanels({ keySteps, opensAtCause, onCompare }: KeyStepProp
   const steps = keySteps?.steps ?? [];
   const facts = keySteps?.facts ?? [];
   // Two steps can have the same event, so the cursor alone does not say which of them was clicked.
-  const clicked = useSignal<PlacedStep | null>(null);
-  const chosen = [...facts, ...steps].find((step) => step === clicked.value && step.at === player.cursor.value);
+  const clicked = useKept('key step', -1);
+  const lines = [...facts, ...steps];
+  const chosen = lines.find((step, index) => index === clicked.value && step.at === player.cursor.value);
   const past = steps.filter(({ at }) => at <= player.cursor.value);
-  const suspect = useSignal<ShownSuspect | null>(null);
+  const suspect = useKept<ShownSuspect | null>('suspect', null);
   const showStep = (step: PlacedStep): void => {
-    [suspect.value, clicked.value] = [null, step];
+    [suspect.value, clicked.value] = [null, lines.indexOf(step)];
     goTo(view, step.at);
   };
   const coded = chosen ?? past.findLast(hasSource) ?? past.at(-1) ?? steps.find(hasSource);
@@ -62,7 +64,7 @@ export function KeyStepPanels({ keySteps, opensAtCause, onCompare }: KeyStepProp
     const observer = new ResizeObserver(() => {
       if (openedAt.current === player.cursor.peek()) return;
       openedAt.current = null;
-      if (clicked.peek()?.at !== player.cursor.peek()) revealLine(box, box.querySelector('[aria-current]'));
+      if (lines[clicked.peek()]?.at !== player.cursor.peek()) revealLine(box, box.querySelector('[aria-current]'));
     });
     observer.observe(box);
     return () => observer.disconnect();
@@ -164,7 +166,7 @@ function Code({ steps, coded, clicked }: CodeProps): JSX.Element | null {
   const view = useRun();
   const { model, player } = view;
   const suspects = model.record.explanation?.suspects ?? [];
-  const showsGuesses = useSignal(false);
+  const showsGuesses = useKept('guesses', false);
   const listed = showsGuesses.value ? suspects : withoutGuesses(suspects);
   if (!steps.some(hasSource) && coded?.source === undefined && suspects.length === 0) return null;
   const shown = clicked.value?.at === player.cursor.value ? suspects[clicked.value.index] : undefined;

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { Repro } from '../../analysis/diagnosis/index.js';
-import { testCode } from '../../analysis/diagnosis/repro/test-code.js';
+import { loadingCode, testCode } from '../../analysis/diagnosis/repro/test-code.js';
 import { embedRun } from '../../analysis/report/embed/embed-run.js';
 import type { RunModel } from '../../analysis/report/model/run-model.js';
 import { EXPORTS, isEmptyFor, type RunExport } from '../../analysis/report/exports/exports.js';
@@ -14,6 +14,7 @@ import { hasLogGrid } from '../../analysis/report/model/log-grid.js';
 import { storePairOf } from '../../scenarios/cap/store-pair.js';
 import { pngOf } from '../widgets/svg-image.js';
 import { positionOf } from '../view/view-address.js';
+import { LESSON_ELEMENT_ID } from '../../analysis/report/embed/element-ids.js';
 
 /** The items of the export menu, and the status of an export that goes on after the menu has closed. */
 export function ExportItems({ isOpen, close }: { readonly isOpen: boolean; readonly close: () => void }): JSX.Element {
@@ -65,9 +66,14 @@ function SlideItems({ slides, close }: { readonly slides: SlideExports; readonly
           save GIF
         </button>
         {repro === undefined ? null : (
-          <button type="button" onClick={() => start(slides.copyFrame)}>
-            copy iframe
-          </button>
+          <>
+            <button type="button" onClick={() => start(slides.copyLink)}>
+              copy link
+            </button>
+            <button type="button" onClick={() => start(slides.copyFrame)}>
+              copy iframe
+            </button>
+          </>
         )}
       </li>
     </>
@@ -93,7 +99,7 @@ function FileItems({ close }: { readonly close: () => void }): JSX.Element {
   const view = useRun();
   const { repro } = view.model.record;
   const save = (ending: string, type: string, content: string | readonly string[] | Blob): void => {
-    saveFile(nameOfRun(view.model.record.header, ending), new Blob([content].flat(), { type }));
+    saveFile(nameOfRun(view.model.record, ending), new Blob([content].flat(), { type }));
     close();
   };
   return (
@@ -129,8 +135,8 @@ function FileItems({ close }: { readonly close: () => void }): JSX.Element {
           <button type="button" onClick={() => save('repro.json', 'application/json', repro)}>
             .json <span>repro for the command line</span>
           </button>
-          {testOf(repro) === null ? null : (
-            <button type="button" onClick={() => save('test.ts', 'text/plain', testOf(repro)!)}>
+          {view.live === null && view.model.record.header.file !== undefined ? null : (
+            <button type="button" onClick={() => save('test.ts', 'text/plain', testOf(repro))}>
               .test.ts <span>repro as a Vitest test</span>
             </button>
           )}
@@ -150,13 +156,11 @@ function exportsOf({ hasStates, parts, record }: RunModel): readonly RunExport[]
   );
 }
 
-/**
- * Returns the source of a Vitest test for a repro. Returns null if the scenario was loaded from a file, because only
- * the CLI knows how the test should import that file.
- */
-function testOf(repro: string): string | null {
-  const read = JSON.parse(repro) as Repro;
-  return read.file === undefined ? testCode(read) : null;
+/** Returns the source of a Vitest test. It finds a user's scenario from the folder in which the command was run. */
+function testOf(text: string): string {
+  const repro = JSON.parse(text) as Repro;
+  if (repro.file === undefined) return testCode(repro);
+  return testCode(repro, loadingCode(/^(\.\.)?\//.test(repro.file) ? repro.file : `./${repro.file}`, true));
 }
 
 /** The plots of the parts always show the whole run, so their exports do too. */
@@ -175,5 +179,7 @@ function pageWith({ model, player, viewMode }: ViewContext): string {
   const opensWith = { view: viewMode.value, ...positionOf(model, player) };
   const page = document.documentElement.cloneNode(true) as HTMLElement;
   page.querySelector('#app')!.replaceChildren();
+  // A page with a lesson would open that instead of the run.
+  page.querySelector(`#${LESSON_ELEMENT_ID}`)!.replaceChildren();
   return embedRun(`<!doctype html>\n${page.outerHTML}`, { ...model.record, opensWith });
 }

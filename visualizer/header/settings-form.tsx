@@ -6,27 +6,35 @@ import { useRun } from '../view/view-context.js';
 import { changedRepro, NO_FAULTS, OWN_FAULTS } from '../interactive/changed-repro.js';
 import { Options } from '../interactive/request-form.js';
 import type { RunSetup, SettingField } from '../live/run-setup.js';
+import { useDraft, type Draft } from '../widgets/use-kept.js';
 
 const STATE_ROWS_MAX = 10;
+
+interface FieldProps extends SettingField {
+  readonly draft: Draft;
+}
 
 export function SettingsForm({ setup, close }: { readonly setup: RunSetup; readonly close: () => void }): JSX.Element {
   const { model, live, viewMode } = useRun();
   const { header, repro } = model.record;
   const problem = useSignal<string | null>(null);
-  const bug = useSignal(header.bug ?? 'none');
+  const draft = useDraft('settings');
+  const bug = draft.field('bug', header.bug ?? 'none');
   const seed = { path: 'seed', label: 'Seed', value: header.seed, expected: 'any text' };
   const areFaultsOff = header.settings['faults'] === NO_FAULTS;
-  const wantsFaults = useSignal(!areFaultsOff);
+  const wantsFaults = draft.field('faults', String(!areFaultsOff)).value === 'true';
   const apply = async (form: HTMLFormElement): Promise<void> => {
     const changes = changesIn(
       new FormData(form),
       [seed, ...setup.environment, ...setup.options, setup.state ?? []].flat(),
     );
     if (bug.value !== (header.bug ?? 'none')) changes.push(['bug', bug.value]);
-    if (wantsFaults.value === areFaultsOff) changes.push(['faults', areFaultsOff ? OWN_FAULTS : NO_FAULTS]);
+    if (wantsFaults === areFaultsOff) changes.push(['faults', areFaultsOff ? OWN_FAULTS : NO_FAULTS]);
     try {
       const changed = Object.fromEntries(changes);
-      openRun(await live!.restart(changedRepro(repro!, changed), Object.keys(changed)), { view: viewMode.value });
+      const restarted = await live!.restart(changedRepro(repro!, changed), Object.keys(changed));
+      draft.clear();
+      openRun(restarted, { view: viewMode.value });
       close();
     } catch (error) {
       problem.value = (error as Error).message;
@@ -42,12 +50,12 @@ export function SettingsForm({ setup, close }: { readonly setup: RunSetup; reado
       }}
     >
       <div class="settings-fields">
-        {setup.state && <StateInput {...setup.state} />}
+        {setup.state && <StateInput {...setup.state} draft={draft} />}
         {setup.bugs.length === 0 ? null : (
           <label>
             Planted bug
-            <select onChange={(event) => (bug.value = event.currentTarget.value)}>
-              <Options among={['none', ...setup.bugs.map(({ name }) => name)]} initial={bug.value} />
+            <select {...bug}>
+              <Options among={['none', ...setup.bugs.map(({ name }) => name)]} />
             </select>
           </label>
         )}
@@ -57,24 +65,47 @@ export function SettingsForm({ setup, close }: { readonly setup: RunSetup; reado
             Scripted faults
             <input
               type="checkbox"
-              checked={wantsFaults.value}
-              onChange={(event) => (wantsFaults.value = event.currentTarget.checked)}
+              checked={wantsFaults}
+              onChange={(event) => draft.set('faults', String(event.currentTarget.checked))}
             />
           </label>
         ) : null}
-        {[...setup.environment, seed].map(fieldInput)}
-        {setup.options.length === 0 ? null : (
-          <details>
-            <summary>Protocol options</summary>
-            {setup.options.map(fieldInput)}
-          </details>
-        )}
+        {[...setup.environment, seed].map((field) => (
+          <FieldInput key={field.path} {...field} draft={draft} />
+        ))}
+        <OptionInputs options={setup.options} draft={draft} />
       </div>
       <Alert text={problem.value} />
+      <DraftNote draft={draft} />
       <button type="submit" class="primary">
         restart with these settings
       </button>
     </form>
+  );
+}
+
+function OptionInputs({ options, draft }: Pick<RunSetup, 'options'> & Pick<FieldProps, 'draft'>): JSX.Element | null {
+  if (options.length === 0) return null;
+  return (
+    <details>
+      <summary>Protocol options</summary>
+      {options.map((field) => (
+        <FieldInput key={field.path} {...field} draft={draft} />
+      ))}
+    </details>
+  );
+}
+
+/** The form keeps its entries when it is closed, so they may differ from the run. */
+function DraftNote({ draft }: Pick<FieldProps, 'draft'>): JSX.Element | null {
+  if (draft.isEmpty) return null;
+  return (
+    <p class="footnote">
+      The run does not have these changes yet.{' '}
+      <button type="button" onClick={() => draft.clear()}>
+        discard
+      </button>
+    </p>
   );
 }
 
@@ -86,38 +117,30 @@ function changesIn(data: FormData, fields: readonly SettingField[]): (readonly [
 }
 
 /** An empty state shows the example as its placeholder, and any other has it below. */
-function StateInput({ path, label, value, expected }: SettingField): JSX.Element {
-  const text = useSignal(value);
+function StateInput({ path, label, value, expected, draft }: FieldProps): JSX.Element {
+  const text = draft.field(path, value);
   const rows = Math.min(STATE_ROWS_MAX, (text.value || expected).split('\n').length + 1);
   return (
     <div class="state-input">
       <label>
         {label}, one line for each node
-        <textarea
-          name={path}
-          rows={rows}
-          value={text.value}
-          placeholder={expected}
-          wrap="off"
-          spellcheck={false}
-          onInput={(event) => (text.value = event.currentTarget.value)}
-        />
+        <textarea name={path} rows={rows} {...text} placeholder={expected} wrap="off" spellcheck={false} />
       </label>
       {text.value === '' ? null : <pre class="footnote">{`For example:\n${expected}`}</pre>}
     </div>
   );
 }
 
-function fieldInput({ path, label, value, expected, choices }: SettingField): JSX.Element {
+function FieldInput({ path, label, value, expected, choices, draft }: FieldProps): JSX.Element {
   return (
-    <label key={path} title={expected}>
+    <label title={expected}>
       {label}
       {choices?.includes(value) === true ? (
-        <select name={path}>
-          <Options among={choices} initial={value} />
+        <select name={path} {...draft.field(path, value)}>
+          <Options among={choices} />
         </select>
       ) : (
-        <input name={path} defaultValue={value} placeholder={expected} autocomplete="off" spellcheck={false} />
+        <input name={path} {...draft.field(path, value)} placeholder={expected} autocomplete="off" spellcheck={false} />
       )}
     </label>
   );

@@ -2,9 +2,11 @@ import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import { nameOfRun, saveFile } from '../widgets/save-file.js';
 import { useRun } from '../view/view-context.js';
-import { writeAddress } from '../source/address.js';
+import { writeAddress, type AddressedView } from '../source/address.js';
 import { copyText } from '../widgets/copyable.js';
 import { pngOf } from '../widgets/svg-image.js';
+import { linkedView, positionOf } from '../view/view-address.js';
+import { openingStop } from '../playback/caption-stops.js';
 
 const STATUS_MS = 6_000;
 
@@ -17,6 +19,7 @@ export interface SlideExports {
   /** Saves the Stage, or only its table, at the current position. */
   readonly saveStill: (content: 'stage' | 'table', format: 'svg' | 'png') => Promise<void>;
   readonly copyFrame: () => Promise<void>;
+  readonly copyLink: () => Promise<void>;
 }
 
 /** The exports that put a run on a slide, as a picture, as an animated GIF or as a live `iframe`. */
@@ -37,7 +40,7 @@ export function useSlideExports(): SlideExports {
     player.playing.value = false;
     try {
       const { recordGif } = await import('../stage/export/record-gif.js');
-      saveFile(nameOfRun(header, 'gif'), await recordGif(view, signal, (text) => (status.value = text)));
+      saveFile(nameOfRun(model.record, 'gif'), await recordGif(view, signal, (text) => (status.value = text)));
     } catch (error) {
       status.value = signal.aborted ? '' : `The animation cannot be recorded: ${String(error)}`;
     }
@@ -48,20 +51,25 @@ export function useSlideExports(): SlideExports {
       const { stillOf } = await import('../stage/export/still.js');
       const { svg } = await stillOf(view, content);
       const file = format === 'png' ? await pngOf(svg) : new Blob([svg], { type: 'image/svg+xml' });
-      saveFile(nameOfRun(header, `${content}.${format}`), file);
+      saveFile(nameOfRun(model.record, `${content}.${format}`), file);
     } catch (error) {
       status.value = `The picture cannot be saved: ${String(error)}`;
     }
   };
-  const copyFrame = async (): Promise<void> => {
-    await copyText(frameMarkup(repro!, header.scenario));
+  const copy = async (what: string, text: string): Promise<void> => {
+    await copyText(text);
     const isLocal = ['', 'localhost', '127.0.0.1', '[::1]'].includes(location.hostname);
-    status.value = `Copied the iframe.${isLocal ? ' Its address works only on this computer.' : ''}`;
+    status.value = `Copied the ${what}.${isLocal ? ' Its address works only on this computer.' : ''}`;
   };
-  return { status: status.value, recording: recording.value, saveGif, saveStill, copyFrame };
-}
-
-function frameMarkup(repro: string, title: string): string {
-  const src = `${location.href.replace(/[?#].*/, '')}${writeAddress({ repro, view: { view: 'stage' } })}&embed=1`;
-  return Object.assign(document.createElement('iframe'), { src, title, width: '960', height: '540' }).outerHTML;
+  const linkTo = (shown: AddressedView): string =>
+    location.href.replace(/[?#].*/, '') + writeAddress({ repro: repro!, view: shown });
+  const copyFrame = (): Promise<void> => {
+    // A frame that is copied during playback, or before its first stop, plays from the start.
+    const isPlaced = !player.playing.value && player.now.value > openingStop(model).time;
+    const src = `${linkTo({ view: 'stage', ...(isPlaced && positionOf(model, player)) })}&embed=1`;
+    const attributes = { src, title: header.scenario, width: '960', height: '540' };
+    return copy('iframe', Object.assign(document.createElement('iframe'), attributes).outerHTML);
+  };
+  const copyLink = (): Promise<void> => copy('link', linkTo(linkedView(view)));
+  return { status: status.value, recording: recording.value, saveGif, saveStill, copyFrame, copyLink };
 }

@@ -5,6 +5,7 @@ import { Alert } from '../widgets/controls.js';
 import type { HistoryChoices } from '../live/dropped-history.js';
 import { Brand } from '../widgets/brand.js';
 import { saveFile } from '../widgets/save-file.js';
+import { useKept } from '../widgets/use-kept.js';
 
 export interface HistoryVerdictProps extends HistoryChoices {
   /** Checks the history and returns the HTML report that `check --html` would write. */
@@ -20,8 +21,8 @@ export function HistoryVerdict({ file, models, levels, check }: HistoryVerdictPr
   // If several models match, let the user choose. For example, `add` and `read` could be operations on a set or on a
   // counter, and the wrong model could reject a correct history.
   const offered = models.length > 1 ? [UNCHOSEN, ...models] : models;
-  const model = useSignal(offered[0] ?? '');
-  const level = useSignal(levels[0] ?? '');
+  const model = useKept('model', offered[0] ?? '');
+  const level = useKept('level', levels[0] ?? '');
   const result = useSignal<CheckResult | null>(null);
   useEffect(() => {
     document.title = `${file} · splitbrain`;

@@ -119,5 +119,5 @@ function queuedLabel(repro: string, index: number): string {
 }
 
 function save({ record }: Branch): void {
-  saveFile(nameOfRun(record.header, 'branch.json'), new Blob([record.repro], { type: 'application/json' }));
+  saveFile(nameOfRun(record, 'branch.json'), new Blob([record.repro], { type: 'application/json' }));
 }

@@ -1,6 +1,5 @@
 import { useEffect } from 'preact/hooks';
 import { batch, signal, type ReadonlySignal, type Signal } from '@preact/signals';
-import { castDraft, freeze } from 'immer';
 import type { PendingLook, RunPosition } from '../../engine/index.js';
 import type { LiveRecord, SeedVerdict } from '../live/live-engine.js';
 import type { PairedRun } from '../live/paired-run.js';
@@ -8,7 +7,6 @@ import type { RunSetup } from '../live/run-setup.js';
 import type { Comparison, PageStory } from '../../analysis/report/embed/page-explanation.js';
 import type { PageAction } from '../../analysis/report/model/page-action.js';
 import type { EngineInPage } from '../source/engine-in-page.js';
-import { updateSignal } from '../widgets/update-signal.js';
 
 /**
  * The point where a branch forks from its parent. The first `sameEvents` events are shared with the parent.
@@ -28,7 +26,7 @@ export interface Branch {
   /** Null for the original run, and for one with other settings. */
   readonly fork: Fork | null;
   /** The name of a run that differs from the original in its settings. */
-  readonly label?: string;
+  readonly label?: string | undefined;
 }
 
 /**
@@ -36,7 +34,7 @@ export interface Branch {
  * branches remain available.
  */
 export interface InteractiveRun {
-  readonly branches: ReadonlySignal<readonly Branch[]>;
+  readonly branches: Signal<readonly Branch[]>;
   readonly shown: Signal<Branch>;
   /** True if the parent branch is drawn below the current one. */
   readonly compares: Signal<boolean>;
@@ -76,7 +74,7 @@ export function makeInteractiveRun(
   record: LiveRecord,
   { takesOver = false } = {},
 ): InteractiveRun {
-  const first = freeze<Branch>({ record, fork: null });
+  const first: Branch = { record, fork: null };
   const branches = signal<readonly Branch[]>([first]);
   const shown = signal(first);
   const isBusy = signal(false);
@@ -92,10 +90,9 @@ export function makeInteractiveRun(
     const from = shown.value;
     try {
       await checkDigest();
-      // A shallow freeze keeps immer from walking every event of the run.
-      const branch = freeze(await create(from));
+      const branch = await create(from);
       batch(() => {
-        updateSignal(branches, (all) => all.push(castDraft(branch)));
+        branches.value = [...branches.value, branch];
         shown.value = branch;
       });
     } catch (error) {
@@ -113,7 +110,7 @@ export function makeInteractiveRun(
     change: (place, actions) =>
       addBranch(async (from) => {
         const { record, ...events } = await engine.call('change', from.record.repro, place, actions, takesOver);
-        return { record, fork: { from, ...events } };
+        return { record: engine.withOwnCode(record), fork: { from, ...events } };
       }),
     vary: (repro, label) =>
       addBranch(async () => {
@@ -132,7 +129,7 @@ export function makeInteractiveRun(
     setup,
     loadSetup() {
       if (setup.peek() !== null) return;
-      engine.call('setup', record.repro).then(
+      engine.call('setup', shown.peek().record.repro).then(
         (loaded) => (setup.value = loaded),
         (error: unknown) => (problem.value = (error as Error).message),
       );

@@ -6,7 +6,7 @@ import { nodeTimeout } from '../../analysis/report/model/node-summary.js';
 import type { PageAction } from '../../analysis/report/model/page-action.js';
 import type { RunModel } from '../../analysis/report/model/run-model.js';
 import { storePairOf } from '../../scenarios/cap/store-pair.js';
-import type { ViewContext } from '../view/view-context.js';
+import type { Tool, ViewContext } from '../view/view-context.js';
 import { flightsAt } from '../playback/flights.js';
 import { isTwin, twinName } from '../../engine/layout/twin-names.js';
 import { groupOf } from '../../analysis/report/model/protocol-views.js';
@@ -149,8 +149,14 @@ export function isPartitioned({ model, player }: ViewContext): boolean {
   return activeAt(model.faults, player.cursor.value).some(({ action }) => action?.do === 'partition');
 }
 
+/** Returns the node that a key from 1 to 9 selects: `n2` for 2, or else the second node. */
+export function nodeOfKey(nodes: readonly string[], key: string): string | undefined {
+  if (!/^[1-9]$/.test(key)) return undefined;
+  return nodes.find((node) => node === `n${key}`) ?? nodes[Number(key) - 1];
+}
+
 /** Opens or closes a tool below the cluster. */
-export function toggleTool({ openTool }: ViewContext, which: 'request' | 'pending'): void {
+export function toggleTool({ openTool }: ViewContext, which: Tool): void {
   openTool.value = openTool.value === which ? null : which;
 }
 

@@ -9,6 +9,7 @@ import { useRun } from '../view/view-context.js';
 import { lazy } from '../widgets/lazy.js';
 
 const PendingEvents = lazy(async () => (await import('./pending-events.js')).PendingEvents);
+export const SplitForm = lazy(async () => (await import('./split-form.js')).SplitForm);
 export const Lie = lazy(async () => (await import('./lie-form.js')).LieForm);
 
 /** The buttons for intervening in the run at the current position. */
@@ -53,6 +54,7 @@ export function ManualControls(): JSX.Element | null {
       </div>
       {openTool.value === 'request' ? <RequestForm selected={pinnedNode.value} /> : null}
       {openTool.value === 'pending' ? <PendingEvents /> : null}
+      {openTool.value === 'split' ? <SplitForm /> : null}
       <EngineStatus live={live} />
     </div>
   );

@@ -1,6 +1,5 @@
 import type { JSX, TargetedSubmitEvent } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { useSignal } from '@preact/signals';
 import { isRecord } from '../../base/objects.js';
 import type { Plain } from '../../engine/index.js';
 import { REQUEST_PREFIX } from '../../engine/protocol/runtime.js';
@@ -10,6 +9,7 @@ import type { DeclaredRequest } from '../live/run-setup.js';
 import { useSetup } from './interactive-run.js';
 import { intervene } from './manual-actions.js';
 import { argumentsOf, choicesOf, fieldsOf, labelOf, type RequestField } from './request-fields.js';
+import { useDraft, type DraftField } from '../widgets/use-kept.js';
 
 /**
  * A form for sending a client request, with one input for each argument that the protocol declares.
@@ -28,12 +28,14 @@ function Form(props: { readonly requests: readonly DeclaredRequest[]; readonly s
   const { model, live } = view;
   const { requests, selected } = props;
   const examples = useMemo(() => requestsIn(model), [model]);
-  const chosen = useSignal(requests.find(({ name }) => name === examples.keys().next().value) ?? requests[0]!);
-  const request = chosen.value;
+  const draft = useDraft(`request ${selected}`);
+  const usual = requests.find(({ name }) => name === examples.keys().next().value) ?? requests[0]!;
+  const chosen = draft.field('request', usual.name);
+  const request = requests.find(({ name }) => name === chosen.value) ?? usual;
   const fields = fieldsOf(request, examples.get(request.name));
   // A client can have only one outstanding request, so also offer a new client, which can send a concurrent request.
   const clients = [...model.clients, `c${model.clients.length + 1}`];
-  const copies = model.parts.flatMap(({ copies }) => copies.map(({ name }) => name));
+  const targets = [...model.parts.flatMap(({ copies }) => copies.map(({ name }) => name)), ...model.nodes];
   const submit = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const data = new FormData(event.currentTarget);
@@ -49,24 +51,28 @@ function Form(props: { readonly requests: readonly DeclaredRequest[]; readonly s
     <form class="request-form" onSubmit={submit}>
       <label>
         request
-        <select onChange={(event) => (chosen.value = requests[event.currentTarget.selectedIndex]!)}>
-          <Options among={requests.map(({ name }) => name)} initial={request.name} />
+        <select {...chosen}>
+          <Options among={requests.map(({ name }) => name)} />
         </select>
       </label>
       {fields.map((field) => (
-        <ArgumentInput key={`${request.name} ${field.name}`} field={field} />
+        <ArgumentInput
+          key={`${request.name} ${field.name}`}
+          field={field}
+          entry={draft.field(`${request.name} ${field.name}`, initialOf(field))}
+        />
       ))}
       <label>
         client
-        <select name="client">
-          <Options among={clients} initial={selected} />
+        <select name="client" {...draft.field('client', clients.includes(selected) ? selected : clients[0]!)}>
+          <Options among={clients} />
         </select>
       </label>
       <label>
         sent to
-        <select name="target">
+        <select name="target" {...draft.field('target', targets.includes(selected) ? selected : '')}>
           <option value="">any node</option>
-          <Options among={[...copies, ...model.nodes]} initial={selected} />
+          <Options among={targets} />
         </select>
       </label>
       <button type="submit" class="primary">
@@ -76,7 +82,13 @@ function Form(props: { readonly requests: readonly DeclaredRequest[]; readonly s
   );
 }
 
-function ArgumentInput({ field }: { readonly field: RequestField }): JSX.Element {
+function initialOf({ kind, initial, isOptional }: RequestField): string {
+  const choices = choicesOf(kind);
+  if (choices === undefined || choices.includes(initial)) return initial;
+  return isOptional ? '' : choices[0]!;
+}
+
+function ArgumentInput({ field, entry }: { readonly field: RequestField; readonly entry: DraftField }): JSX.Element {
   const choices = choicesOf(field.kind);
   const isList = choices === undefined && (field.kind === 'array' || typeof field.kind !== 'string');
   const hint = field.automatic !== undefined ? 'automatic' : isList ? 'a, b, …' : field.isOptional ? 'optional' : '';
@@ -84,25 +96,22 @@ function ArgumentInput({ field }: { readonly field: RequestField }): JSX.Element
     <label>
       {labelOf(field)}
       {choices === undefined ? (
-        <input name="argument" defaultValue={field.initial} placeholder={hint} autocomplete="off" spellcheck={false} />
+        <input name="argument" {...entry} placeholder={hint} autocomplete="off" spellcheck={false} />
       ) : (
-        <select name="argument">
+        <select name="argument" {...entry}>
           {field.isOptional ? <option value="">default</option> : null}
-          <Options among={choices} initial={field.initial} />
+          <Options among={choices} />
         </select>
       )}
     </label>
   );
 }
 
-/** The options of an uncontrolled `select`, which keeps the user's choice when the form is drawn again. */
-export function Options(props: { readonly among: readonly string[]; readonly initial: string }): JSX.Element {
+export function Options(props: { readonly among: readonly string[] }): JSX.Element {
   return (
     <>
       {props.among.map((name) => (
-        <option key={name} selected={name === props.initial}>
-          {name}
-        </option>
+        <option key={name}>{name}</option>
       ))}
     </>
   );

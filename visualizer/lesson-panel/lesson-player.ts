@@ -2,6 +2,9 @@ import { computed, signal, type ReadonlySignal, type Signal } from '@preact/sign
 import type { Lesson, LessonStep } from '../../teaching/reader/lesson.js';
 import type { InteractiveRun } from '../interactive/interactive-run.js';
 import type { LiveRecord } from '../live/live-engine.js';
+import type { Visit } from '../source/visit.js';
+import type { ViewContext } from '../view/view-context.js';
+import { openStep } from './open-step.js';
 
 /** The current position in a lesson and the answers given so far. */
 export interface LessonPlayer {
@@ -10,13 +13,15 @@ export interface LessonPlayer {
   readonly index: Signal<number>;
   readonly step: ReadonlySignal<LessonStep>;
   /** The chosen answers, by step index. */
-  readonly answers: Signal<ReadonlyMap<number, string>>;
+  readonly answers: Signal<Readonly<Record<number, string>>>;
   /** True if the current step has an unanswered question. */
   readonly isAsking: ReadonlySignal<boolean>;
   /** True once the user has navigated to any step. */
   readonly hasMoved: Signal<boolean>;
   /** Shows a step with its original run. */
   goTo(index: number): void;
+  /** Moves a new view of the current step's run to the step's position. */
+  openStep(view: ViewContext): void;
   readonly loadRun: LoadRun;
 }
 
@@ -30,6 +35,7 @@ export type LoadRun = (run: string) => Promise<{ readonly record: LiveRecord; re
  *   the step does not specify a run.
  */
 export function makeLessonPlayer(
+  visit: Visit,
   lesson: Lesson,
   first: number,
   show: (player: LessonPlayer, index: number, opens: boolean) => void,
@@ -39,15 +45,16 @@ export function makeLessonPlayer(
   const inside = (wanted: number): number => Math.max(0, Math.min(last, wanted));
   const index = signal(inside(first));
   const step = computed(() => lesson.steps[index.value]!);
-  const answers = signal<ReadonlyMap<number, string>>(new Map());
+  const answers = visit.signal<Readonly<Record<number, string>>>('answers', {});
   const player: LessonPlayer = {
     lesson,
     index,
     step,
     answers,
     loadRun,
-    isAsking: computed(() => step.value.question !== null && !answers.value.has(index.value)),
+    isAsking: computed(() => step.value.question !== null && !(index.value in answers.value)),
     hasMoved: signal(false),
+    openStep: (view) => openStep(view, stepOfRun(lesson, index.peek())?.until ?? null, step.peek().focus),
     goTo(wanted) {
       player.hasMoved.value = true;
       // Moving to the next step keeps any changes that the user has made to the run. Going back or resetting restores

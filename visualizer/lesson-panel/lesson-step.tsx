@@ -96,7 +96,7 @@ function Missing({ step, file }: { readonly step: LessonStep; readonly file: str
 function QuestionForm(props: { readonly question: Question; readonly player: LessonPlayer }): JSX.Element {
   const { question, player } = props;
   const index = player.index.value;
-  const given = player.answers.value.get(index);
+  const given = player.answers.value[index];
   const chosen = question.answers.find(({ says }) => says === given);
   return (
     <fieldset class="question">
@@ -109,7 +109,7 @@ function QuestionForm(props: { readonly question: Question; readonly player: Les
             type="radio"
             name={`answer-${index}`}
             checked={says === given}
-            onChange={() => updateSignal(player.answers, (answers) => answers.set(index, says))}
+            onChange={() => updateSignal(player.answers, (answers) => (answers[index] = says))}
           />
           {says}
         </label>

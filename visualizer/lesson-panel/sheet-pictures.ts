@@ -2,7 +2,7 @@ import { signal } from '@preact/signals';
 import { EXPORTS } from '../../analysis/report/exports/exports.js';
 import { createView } from '../view/create-view.js';
 import { svgAddress } from '../widgets/svg-image.js';
-import { openStep } from '../playback/initial-view.js';
+import { openStep } from './open-step.js';
 import { stillOf } from '../stage/export/still.js';
 import { stepOfRun, type LessonPlayer } from './lesson-player.js';
 

@@ -1,69 +1,96 @@
-import { batch, type Signal } from '@preact/signals';
 import type { Exercise } from '../../teaching/exercises/index.js';
 import type { Lesson } from '../../teaching/reader/lesson.js';
+import type { Screen } from '../app/screen.js';
+import { makeInteractiveRun } from '../interactive/interactive-run.js';
+import { forgetBranches } from '../interactive/kept-branches.js';
+import type { ShownExercise } from '../live/live-engine.js';
+import { StudentWork, type ViewedRun } from '../playground/student-work.js';
 import { lessonAddress, slideParameters } from '../source/address.js';
 import type { EngineInPage } from '../source/engine-in-page.js';
 import { ownLesson } from '../source/own-lesson.js';
+import { beginVisit, type Visit } from '../source/visit.js';
 import type { ViewMode } from '../view/view-mode.js';
-import type { Content } from '../app/content.js';
 import { makeLessonPlayer, stepOfRun, type LessonPlayer } from './lesson-player.js';
-import { makeInteractiveRun } from '../interactive/interactive-run.js';
-import { resumeWork, type PlaygroundProps } from '../playground/student-work.js';
-
-/** Runs `work`, and shows an error page with this title if it fails. */
-export type RunOrShowError = (title: string, work: () => Promise<void>) => Promise<void>;
 
 /** Opens lessons and exercises. */
 export class Teaching {
-  /** Counts how many times a lesson step has been opened. The count is used to remount the view each time. */
-  private visits = 0;
+  constructor(private readonly screen: Screen) {}
 
-  constructor(
-    private readonly engine: EngineInPage,
-    private readonly content: Signal<Content | null>,
-    private readonly attempt: RunOrShowError,
-    private readonly viewMode: Signal<ViewMode>,
-  ) {}
-
-  async showExercise(name: string): Promise<void> {
-    const { engine, content } = this;
+  /** Shows the playground, or the run of the student's code that this visit has opened. */
+  async showExercise(visit: Visit, name: string): Promise<void> {
+    const { screen } = this;
     const own = ownLesson?.exercise as Exercise | undefined;
-    const exercise = await engine.call('exercise', own?.name === name ? own : name);
-    const viewRun = (student: EngineInPage, run: string, seed: string | null): Promise<void> =>
-      this.attempt('This run cannot be shown', async () => {
-        const record = await student.call('open', seed === null ? run : await student.call('shrunk', run, seed));
-        this.viewMode.value = seed === null ? 'stage' : 'explain';
-        const back = (): void => void (content.value = { playground });
-        content.value = { record, notices: [], live: makeInteractiveRun(student, record), address: null, back };
+    const exercise = await screen.engine.call('exercise', own?.name === name ? own : name);
+    const viewed = visit.read<ViewedRun>('viewed run');
+    if (viewed !== null) return this.showViewedRun(visit, exercise, viewed);
+    const viewRun = (code: string, run: string, seed: string | null): Promise<void> =>
+      screen.attempt('This run cannot be shown', async () => {
+        const student = await engineFor(exercise, code);
+        const repro = seed === null ? run : await student.call('shrunk', run, seed);
+        const wanted: ViewedRun = { code, repro, mode: seed === null ? 'stage' : 'explain' };
+        const record = await student.call('open', repro);
+        if (!visit.isCurrent) return;
+        const next = beginVisit(`#exercise=${encodeURIComponent(name)}`);
+        next.keep('viewed run', wanted);
+        await screen.showRun(next, { record, mode: wanted.mode, engine: student, exercise: exercise.title });
       });
-    const playground: PlaygroundProps = { exercise, work: resumeWork(exercise), viewRun };
-    content.value = { playground };
+    screen.show(visit, { playground: { exercise, work: new StudentWork(visit, exercise), viewRun } });
   }
 
-  startLesson(lesson: Lesson, step: number): Promise<void> {
+  /** @param requested the view that the link names */
+  showLesson(visit: Visit, lesson: Lesson, step: number, requested: string | null): Promise<void> {
+    const { screen } = this;
     const player = makeLessonPlayer(
+      visit,
       lesson,
       step,
-      (...wanted) => void this.attempt('This step cannot be shown', () => this.showStep(...wanted)),
+      (...wanted) => void screen.attempt('This step cannot be shown', () => this.goToStep(visit, ...wanted)),
       async (run) => {
-        const record = await this.engine.call('open', run);
-        return { record, live: makeInteractiveRun(this.engine, record) };
+        const record = await screen.engine.call('open', run);
+        return { record, live: makeInteractiveRun(screen.engine, record) };
       },
     );
-    return this.showStep(player, player.index.value, true);
+    return this.showStep(visit, player, player.index.value, requested === 'inspect' ? 'inspect' : 'stage');
   }
 
-  private async showStep(player: LessonPlayer, index: number, opens: boolean): Promise<void> {
-    const { lesson } = player;
-    const parts = Object.entries(slideParameters(location.hash)).map(([name, value]) => `&${name}=${value}`);
-    history.replaceState(null, '', lessonAddress(lesson.name, index) + parts.join(''));
-    if (!opens && lesson.steps[index]!.run === null) return void (player.index.value = index);
-    const run = stepOfRun(lesson, index)?.run;
-    if (run === undefined || run === null) throw new Error('the first step of a lesson must name a scenario');
-    const { record, live } = await player.loadRun(run);
-    batch(() => {
-      player.index.value = index;
-      this.content.value = { record, notices: [], live, address: null, lesson: player, visit: ++this.visits };
-    });
+  private async showViewedRun(visit: Visit, exercise: ShownExercise, { code, repro, mode }: ViewedRun): Promise<void> {
+    const engine = await engineFor(exercise, code);
+    const record = await engine.call('open', repro);
+    return this.screen.showRun(visit, { record, mode, engine, exercise: exercise.title });
   }
+
+  private async goToStep(visit: Visit, player: LessonPlayer, index: number, opens: boolean): Promise<void> {
+    if (!opens && player.lesson.steps[index]!.run === null) return enterStep(visit, player, index);
+    return this.showStep(visit, player, index, this.screen.viewMode.peek(), true);
+  }
+
+  /** @param isFresh true to start the step's run without the branches and the view that the visit has kept */
+  private async showStep(
+    visit: Visit,
+    player: LessonPlayer,
+    index: number,
+    mode: ViewMode,
+    isFresh = false,
+  ): Promise<void> {
+    const run = stepOfRun(player.lesson, index)?.run;
+    if (run === undefined || run === null) throw new Error('the first step of a lesson must name a scenario');
+    const record = await this.screen.engine.call('open', run);
+    if (!visit.isCurrent) return;
+    if (isFresh) {
+      forgetBranches(visit);
+      visit.note('view', null);
+    }
+    await this.screen.showRun(visit, { record, mode, lesson: player, onShow: () => enterStep(visit, player, index) });
+  }
+}
+
+async function engineFor(exercise: ShownExercise, code: string): Promise<EngineInPage> {
+  // The compiler must stay in the playground's chunk, which saved pages leave out.
+  return (await import('../playground/playground-view.js')).studentEngineFor(exercise, code);
+}
+
+function enterStep(visit: Visit, player: LessonPlayer, index: number): void {
+  const parts = Object.entries(slideParameters(location.hash)).map(([name, value]) => `&${name}=${value}`);
+  visit.replaceAddress(lessonAddress(player.lesson.name, index) + parts.join(''));
+  player.index.value = index;
 }

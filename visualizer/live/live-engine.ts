@@ -1,4 +1,3 @@
-import { readYamlWith } from '../../harness/schema/yaml.js';
 import {
   readTrace,
   UsageError,
@@ -7,7 +6,6 @@ import {
   type TraceFile,
   type Violation,
 } from '../../engine/index.js';
-import { TRACE_FORMAT } from '../../engine/trace/record.js';
 import { readRepro, type Repro } from '../../analysis/diagnosis/index.js';
 import { PURPOSE } from '../../harness/run/purpose.js';
 import { catalogueOverview, type CatalogueOverview } from '../../teaching/catalogue/overview.js';
@@ -28,7 +26,7 @@ import {
   type LiveRun,
   type Scenario,
 } from '../../harness/index.js';
-import { scenarioNamed } from '../../scenarios/index.js';
+import { catalogueWhere, scenarioNamed } from '../../scenarios/catalogue.js';
 import { notesOf } from '../../harness/run/notes.js';
 import { planNotes } from '../../harness/run/plan-notes.js';
 import { REPRO_FORMAT, REPRO_VERSION } from '../../harness/schema/repro-schema.js';
@@ -62,6 +60,9 @@ import { asBuiltIn } from '../../harness/wording/edit-advice.js';
 import { withNodesOfState, withoutSplitVote } from './nodes-of-state.js';
 import { continuedRepro } from '../interactive/changed-repro.js';
 import type { RunVerdict } from '../../harness/check/scenario-run.js';
+import { fileKind, unknownFileError } from '../../analysis/diagnosis/repro/file-kind.js';
+import { differenceFromRepro } from '../../analysis/diagnosis/repro/saved-run-difference.js';
+import { needsCommand, readDroppedScenario } from './dropped-scenario.js';
 
 /** The run that results when the user intervenes, for example by crashing a node. */
 export interface ChangedRun {
@@ -82,6 +83,9 @@ export interface SeedVerdict {
   /** The first violation, the reason for an undecided verdict, or the first warning, if any. */
   readonly says: string | null;
 }
+
+/** The content of a file that the user has dropped. */
+export type FileContent = PageRecord | HistoryChoices | Lesson;
 
 export type LiveRecord = PageRecord & { readonly repro: string };
 
@@ -156,15 +160,6 @@ export class LiveEngine {
   }
 
   /**
-   * Parses a lesson file.
-   *
-   * @throws UsageError with the location of each error.
-   */
-  readLesson(text: string, file: string): Lesson {
-    return readLesson(text, file);
-  }
-
-  /**
    * Runs a repro to completion.
    *
    * @throws UsageError if the repro is invalid.
@@ -178,30 +173,46 @@ export class LiveEngine {
     return this.finished(branch);
   }
 
+  /** Like `open`, for a repro that was stored. If the run is no longer the same, its record says so. */
+  openSaved(text: string): LiveRecord {
+    const record = this.open(text);
+    const { footer, about } = record;
+    if (about?.earlierRules !== undefined) return record;
+    return { ...record, difference: differenceFromRepro(readRepro(text, 'the run'), footer, footer.digest) };
+  }
+
   /**
-   * Opens a trace, a repro, a YAML scenario or a history.
+   * Opens a trace, a repro, a YAML scenario, a lesson or a history.
    *
    * @throws UsageError with the location of an error in the file.
    */
-  read(text: string, file: string): PageRecord | HistoryChoices {
-    if (text.startsWith('{') && text.slice(0, 100).includes(TRACE_FORMAT)) return ofTrace(readTrace(text.split('\n')));
-    if (text.includes(REPRO_FORMAT)) return this.open(text);
-    if (/\.m?[jt]s$/i.test(file))
-      throw new UsageError(
-        'scenario-file',
-        'the visualizer cannot load source files, because it cannot resolve their imports',
-        `npx splitbrain open ${file}`,
-      );
-    if (!/\.ya?ml$/i.test(file)) {
-      this.history = new DroppedHistory(text, file);
-      return this.history.choices();
+  read(text: string, file: string): FileContent {
+    switch (fileKind(file, text)) {
+      case 'trace': {
+        const trace = readTrace(text.split('\n'));
+        return ofTrace(trace, trace.header.file === undefined || this.own.has(trace.header.scenario));
+      }
+      case 'repro':
+        this.requireScenario(readRepro(text, file), file);
+        return this.openSaved(text);
+      case 'scenario': {
+        const { scenario, warnings, own } = readDroppedScenario(text, file);
+        this.register(scenario);
+        const record = this.open(reproOf(scenario.name));
+        return { ...record, own, notes: [...warnings, ...(record.notes ?? [])] };
+      }
+      case 'lesson':
+        return readLesson(text, file);
+      case 'history':
+        this.history = new DroppedHistory(text, file);
+        return this.history.choices();
+      case 'code':
+        throw needsCommand('the visualizer cannot load source files, because it cannot resolve their imports', file);
+      case 'script':
+        throw needsCommand('only the command can run a script', file);
+      case undefined:
+        throw unknownFileError(file);
     }
-    const warnings: string[] = [];
-    const scenario = readYamlWith(text, file, { warn: (warning) => void warnings.push(warning) });
-    // The browser exposes the file's name but not its path.
-    this.register({ ...scenario, file: undefined });
-    const record = this.open(reproOf(scenario.name));
-    return { ...record, notes: [...warnings, ...(record.notes ?? [])] };
   }
 
   /**
@@ -323,8 +334,16 @@ export class LiveEngine {
     return this.goTo(text, place).run.simulation.pendingEvents();
   }
 
+  /** @throws UsageError if a repro's scenario is in a file that this page does not have */
+  private requireScenario({ scenario, file }: Repro, toOpen = file): void {
+    if (file === undefined || this.own.has(scenario) || this.own.has(presentGoalName(scenario))) return;
+    if (catalogueWhere(({ name }) => name === scenario).length > 0) return;
+    throw needsCommand(`this page does not contain ${file}, which defines the scenario ${scenario}`, toOpen!);
+  }
+
   private readRun(text: string): { readonly scenario: Scenario; readonly repro: Repro } {
     const repro = readRepro(text, 'the run');
+    this.requireScenario(repro);
     const own = this.own.get(repro.scenario) ?? this.own.get(presentGoalName(repro.scenario));
     const known = own ?? scenarioNamed(repro.scenario);
     if (known.kind === 'experiment') throw new Error(`${known.name} is an experiment; run it from the command line`);
@@ -418,14 +437,11 @@ function reproOf(scenario: string): string {
   });
 }
 
-/**
- * Converts a trace to a run for display. The run can be re-executed if its scenario is built in; otherwise it is
- * read-only.
- */
-function ofTrace(trace: TraceFile): PageRecord {
+/** @param isKnown true if the engine has the trace's scenario. Otherwise the run is read-only. */
+function ofTrace(trace: TraceFile, isKnown: boolean): PageRecord {
   const { header, events, history, footer } = trace;
   const record = { header, events, history, footer };
-  return header.file === undefined ? { ...record, repro: JSON.stringify(reproOfTrace(trace)) } : record;
+  return isKnown ? { ...record, repro: JSON.stringify(reproOfTrace(trace)) } : record;
 }
 
 /**

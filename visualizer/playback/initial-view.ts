@@ -1,5 +1,3 @@
-import { placeOf } from '../../teaching/reader/find-in-run.js';
-import type { LessonStep } from '../../teaching/reader/lesson.js';
 import type { RunModel } from '../../analysis/report/model/run-model.js';
 import type { Axis } from '../canvas/axis.js';
 import type { ViewContext } from '../view/view-context.js';
@@ -8,7 +6,7 @@ import type { ViewContext } from '../view/view-context.js';
  * The number of events that the initial window shows before and after the point of interest. More would clutter the
  * diagram.
  */
-const BEFORE = 90;
+export const BEFORE = 90;
 const AFTER = 160;
 /**
  * The fraction of the visible window that is kept to the right of the user's intervention, so that its consequences can
@@ -22,8 +20,6 @@ const AFTER_VIOLATION = 60;
 const SLICES = 200;
 const CROWDED = 0.35;
 const CROWDED_EVENTS_MAX = 2_000;
-/** If a single idle period would fill more than this fraction of the window, the axis switches to `steps` mode. */
-const IDLE_FRACTION_MAX = 0.3;
 
 /**
  * Moves the cursor to the most interesting point of a run. In order of preference, this is the violation, the event
@@ -47,42 +43,12 @@ export function showPointOfInterest({ model, player, axis }: ViewContext): void 
 }
 
 /**
- * Moves the cursor to the position given by a lesson step. The visible window ends at that position, so that students
- * can predict what follows.
- */
-export function openStep(
-  { model, player, axis, pinnedNode, lowerPanel, viewMode }: ViewContext,
-  until: LessonStep['until'],
-  focus: LessonStep['focus'],
-): void {
-  const place = until === null ? null : placeOf(model, until);
-  if (place !== null) {
-    if (place.at >= 0 && model.timeOf(place.at) === place.time) player.goTo(place.at);
-    else player.seek(place.time);
-    const first = Math.max(0, place.at - BEFORE);
-    if (longestIdleFraction(model, first, place.at) > IDLE_FRACTION_MAX) axis.setMode('steps');
-    axis.show(axis.of(first), axis.ofTime(player.now.peek()));
-  }
-  // On the Stage, a selected node opens its actions, which would cover the picture.
-  if (viewMode.peek() === 'inspect') pinnedNode.value = focus.find((name) => model.nodes.includes(name)) ?? null;
-  if (focus.includes('clients')) lowerPanel.value = 'history';
-  else if (focus.includes('load') && model.parts.length > 0) lowerPanel.value = 'load';
-}
-
-/**
  * Scrolls the window, if necessary, so that the user's intervention is visible and there is space to the right of it.
  */
 export function leaveRoomAfter(axis: Axis, change: number): void {
   const [from, to] = [axis.from.peek(), axis.to.peek()];
   const end = change + AFTER_CHANGE * (to - from);
   if (change < from || end > to) axis.show(from + end - to, end);
-}
-
-/** Returns the longest gap between events in `first..last`, as a fraction of that range's duration. */
-function longestIdleFraction({ timeOf }: RunModel, first: number, last: number): number {
-  let longest = 0;
-  for (let at = first; at < last; at++) longest = Math.max(longest, timeOf(at + 1) - timeOf(at));
-  return longest / Math.max(1, timeOf(last) - timeOf(first));
 }
 
 function isCrowded({ times, endTime }: RunModel): boolean {

@@ -1,5 +1,12 @@
 import { closeBrackets, closeBracketsKeymap } from '@codemirror/autocomplete';
-import { defaultKeymap, history, historyKeymap, indentWithTab, isolateHistory } from '@codemirror/commands';
+import {
+  defaultKeymap,
+  history,
+  historyField,
+  historyKeymap,
+  indentWithTab,
+  isolateHistory,
+} from '@codemirror/commands';
 import { typescriptLanguage } from '@codemirror/lang-javascript';
 import { bracketMatching, HighlightStyle, indentOnInput, syntaxHighlighting } from '@codemirror/language';
 import { EditorState, StateEffect, StateField, type Extension, type Text } from '@codemirror/state';
@@ -7,9 +14,12 @@ import { Decoration, EditorView, keymap, lineNumbers, WidgetType, type Decoratio
 import { tags } from '@lezer/highlight';
 import { CodeProblem, type CodePosition } from './code-problem.js';
 import { compile } from './compile.js';
+import type { EditorContent } from './student-work.js';
 
 /** The pause in typing after which the syntax is checked. */
 const CHECK_DELAY_MS = 600;
+
+const SAVED_FIELDS = { history: historyField };
 
 /** The colours of these classes are in playground.css, so that they follow the page's light or dark theme. */
 const HIGHLIGHTS = HighlightStyle.define([
@@ -61,8 +71,8 @@ function offsetOf({ line, column }: CodePosition, text: Text): number {
 
 export interface CodeEditorOptions {
   readonly parent: HTMLElement;
-  readonly code: string;
-  readonly onChange: (code: string) => void;
+  readonly content: EditorContent;
+  readonly onChange: (content: EditorContent) => void;
   /** Called on Ctrl + Enter. */
   readonly onRun: () => void;
 }
@@ -70,17 +80,24 @@ export interface CodeEditorOptions {
 /** A TypeScript editor that shows syntax errors as the student types. */
 export class CodeEditor {
   private readonly view: EditorView;
+  private readonly extensions: Extension;
   private checkTimer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor({ parent, code, onChange, onRun }: CodeEditorOptions) {
+  constructor({ parent, content, onChange, onRun }: CodeEditorOptions) {
     const changes = EditorView.updateListener.of(({ docChanged, state }) => {
       if (!docChanged) return;
-      onChange(state.doc.toString());
+      onChange({ code: state.doc.toString(), edits: JSON.stringify(state.toJSON(SAVED_FIELDS)) });
       clearTimeout(this.checkTimer);
       this.checkTimer = setTimeout(() => this.checkSyntax(), CHECK_DELAY_MS);
     });
-    this.view = new EditorView({ parent, doc: code, extensions: [editing(onRun), shownProblem, changes] });
+    this.extensions = [editing(onRun), shownProblem, changes];
+    this.view = new EditorView({ parent, state: this.stateOf(content) });
     this.checkSyntax();
+  }
+
+  /** Takes over the content of another tab, with its edits. */
+  adopt(content: EditorContent): void {
+    this.view.setState(this.stateOf(content));
   }
 
   /** Replaces all code, as one edit that can be undone. */
@@ -106,6 +123,14 @@ export class CodeEditor {
   destroy(): void {
     clearTimeout(this.checkTimer);
     this.view.destroy();
+  }
+
+  /** Edits apply only to the code with which they were stored. */
+  private stateOf({ code, edits }: EditorContent): EditorState {
+    const { extensions } = this;
+    const saved = edits ? (JSON.parse(edits) as { readonly doc: string }) : null;
+    if (saved?.doc === code) return EditorState.fromJSON(saved, { extensions }, SAVED_FIELDS);
+    return EditorState.create({ doc: code, extensions });
   }
 
   private checkSyntax(): void {

@@ -2,7 +2,7 @@ import type { JSX, RefObject } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import { Alert } from '../widgets/controls.js';
-import type { PlaygroundProps } from './student-work.js';
+import type { PlaygroundProps, StudentWork } from './student-work.js';
 import { Brand } from '../widgets/brand.js';
 import { saveFile } from '../widgets/save-file.js';
 import { RichText } from '../widgets/rich-text.js';
@@ -11,18 +11,37 @@ import { CodeEditor } from './code-editor.js';
 import { CodeProblem } from './code-problem.js';
 import { compile } from './compile.js';
 import { StudentEngine } from './student-engine.js';
+import type { ShownExercise } from '../live/live-engine.js';
+import { isCodeFile } from '../../harness/code-file.js';
 
 /** Progress is shown after this many seeds, because drawing it takes as long as a short run. */
 const PROGRESS_SEEDS = 10;
 
+let latest: { readonly code: string; readonly name: string; readonly engine: StudentEngine } | undefined;
+
+/**
+ * Returns an engine that has loaded a student's code. Only the latest one keeps its worker.
+ *
+ * @throws CodeProblem if the code has a syntax error.
+ */
+export function studentEngineFor({ name, source }: ShownExercise, code: string): StudentEngine {
+  if (latest?.code === code && latest.name === name) return latest.engine;
+  latest?.engine.stop();
+  latest = { code, name, engine: new StudentEngine(source, compile(code)) };
+  return latest.engine;
+}
+
 /** The playground: an exercise's task and goals next to a code editor. */
 export function PlaygroundView(props: PlaygroundProps): JSX.Element {
   const { exercise, work } = props;
-  const { results } = work;
   const problem = useSignal<string | null>(null);
   const isBusy = useSignal(false);
   const goals = useRef<HTMLHeadingElement>(null);
   const editor = useRef<CodeEditor | null>(null);
+  useLayoutEffect(() => {
+    document.title = `${exercise.title} · splitbrain`;
+    return () => void (isBusy.peek() && latest?.engine.stop());
+  }, []);
   const runTests = async (): Promise<void> => {
     if (isBusy.value) return;
     // The goals may be out of view below a long task description.
@@ -62,14 +81,13 @@ export function PlaygroundView(props: PlaygroundProps): JSX.Element {
           {isBusy.value ? (
             <>
               running …{' '}
-              <button type="button" onClick={() => work.student.value?.stop()}>
+              <button type="button" onClick={() => latest?.engine.stop()}>
                 stop
               </button>
             </>
-          ) : results.value.length === exercise.goals.length &&
-            results.value.every(({ reached }) => reached === exercise.seeds) ? (
-            '✓ All goals reached.'
-          ) : null}
+          ) : (
+            summaryOf(props)
+          )}
         </p>
         <Alert text={problem.value} />
       </section>
@@ -78,44 +96,67 @@ export function PlaygroundView(props: PlaygroundProps): JSX.Element {
   );
 }
 
+function isOutdated({ code, testedCode, results }: StudentWork): boolean {
+  return results.value.length > 0 && code.value !== testedCode.value;
+}
+
+function summaryOf({ exercise, work }: PlaygroundProps): string | null {
+  if (isOutdated(work)) return 'These results are outdated, because the code has changed. Run it again.';
+  const reached = work.results.value.filter((result) => result.reached === exercise.seeds);
+  return reached.length === exercise.goals.length ? '✓ All goals reached.' : null;
+}
+
+/** Opens a source file that is dropped anywhere in the page. Other files are left to the page. */
+function openDroppedCode(event: DragEvent, open: (file: File) => void): void {
+  const file = event.dataTransfer?.files[0];
+  if (file === undefined) return;
+  // CodeMirror handles dropped text, but would insert a dropped file.
+  event.preventDefault();
+  if (!isCodeFile(file.name)) return;
+  event.stopImmediatePropagation();
+  open(file);
+}
+
+/** Creates an editor that stores each edit, and that follows the edits in other tabs until `signal` is aborted. */
+function editorOf(work: StudentWork, parent: HTMLElement, onRun: () => void, signal: AbortSignal): CodeEditor {
+  const editor = new CodeEditor({ parent, content: work.stored(), onChange: (content) => work.store(content), onRun });
+  const follow = (): void => {
+    const content = work.stored();
+    work.code.value = content.code;
+    editor.adopt(content);
+  };
+  addEventListener('storage', ({ key }) => work.isStoredUnder(key) && follow(), { signal });
+  // A page that the browser had suspended has missed those events.
+  addEventListener('focus', () => work.stored().code !== work.code.peek() && follow(), { signal });
+  return editor;
+}
+
 interface EditorProps extends PlaygroundProps {
   readonly editor: RefObject<CodeEditor | null>;
   readonly isBusy: boolean;
   readonly runTests: () => Promise<void>;
 }
 
-function Editor({ exercise, work: { code }, editor, isBusy, runTests }: EditorProps): JSX.Element {
+function Editor({ exercise, work, editor, isBusy, runTests }: EditorProps): JSX.Element {
+  const { code } = work;
   const field = useRef<HTMLDivElement>(null);
-  useLayoutEffect(() => {
-    const onChange = (text: string): void => void (code.value = text);
-    editor.current = new CodeEditor({
-      parent: field.current!,
-      code: code.peek(),
-      onChange,
-      onRun: () => void runTests(),
-    });
-    return () => {
-      editor.current?.destroy();
-      editor.current = null;
-    };
-  }, [code]);
   const replace = (text: string): void => editor.current?.replace(text);
   const open = async (file: File | undefined): Promise<void> => {
     if (file !== undefined) replace(await file.text());
   };
+  useLayoutEffect(() => {
+    const listening = new AbortController();
+    const { signal } = listening;
+    editor.current = editorOf(work, field.current!, () => void runTests(), signal);
+    addEventListener('drop', (event) => openDroppedCode(event, (file) => void open(file)), { signal, capture: true });
+    return () => {
+      listening.abort();
+      editor.current?.destroy();
+      editor.current = null;
+    };
+  }, [work]);
   return (
-    <section
-      class="panel editor"
-      aria-label="Your protocol"
-      onDropCapture={(event) => {
-        const file = event.dataTransfer?.files[0];
-        // CodeMirror handles dropped text, but would insert a dropped file instead of opening it.
-        if (file === undefined) return;
-        event.preventDefault();
-        event.stopPropagation();
-        void open(file);
-      }}
-    >
+    <section class="panel editor" aria-label="Your protocol">
       <div class="code-field" ref={field} />
       <div class="actions">
         <button type="button" class="main" disabled={isBusy} onClick={() => void runTests()}>
@@ -144,8 +185,8 @@ function Editor({ exercise, work: { code }, editor, isBusy, runTests }: EditorPr
         </button>
       </div>
       <p class="quiet" id="editor-help">
-        Your code stays in this browser and is not type-checked here. Ctrl + Z undoes any edit, including opening a
-        file. Tab indents; to leave the editor, press Esc and then Tab.
+        Your code stays in this browser and is not type-checked here. Ctrl + Z undoes any edit, including a reset or
+        opening a file. Tab indents; to leave the editor, press Esc and then Tab.
       </p>
     </section>
   );
@@ -153,11 +194,12 @@ function Editor({ exercise, work: { code }, editor, isBusy, runTests }: EditorPr
 
 /** Tests each goal with every seed, stopping at the first seed that fails. Passes the first exception to `onThrow`. */
 async function testAllGoals({ exercise, work }: PlaygroundProps, onThrow: (error: CodeProblem) => void): Promise<void> {
-  const { code, results, student } = work;
+  const { code, results, testedCode } = work;
   results.value = [];
-  student.value?.stop();
-  const one = new StudentEngine(exercise.source, compile(code.value));
-  student.value = one;
+  testedCode.value = code.value;
+  const one = studentEngineFor(exercise, code.value);
+  // Each test starts in a new worker.
+  one.stop();
   let hasThrown = false;
   for (const [goal, { run }] of exercise.goals.entries()) {
     for (let seed = 1; seed <= exercise.seeds; seed++) {
@@ -178,14 +220,14 @@ async function testAllGoals({ exercise, work }: PlaygroundProps, onThrow: (error
 
 /** Lists the goals and their results. */
 function Goals({ exercise, work, viewRun }: PlaygroundProps): JSX.Element {
-  const { results, student } = work;
+  const { results, testedCode } = work;
   const opening = useSignal<string | null>(null);
   const view = (run: string, seed: string | null): void => {
     opening.value = run;
-    void viewRun(student.value!, run, seed).finally(() => (opening.value = null));
+    void viewRun(testedCode.value!, run, seed).finally(() => (opening.value = null));
   };
   return (
-    <ol class="goals">
+    <ol class={isOutdated(work) ? 'goals is-outdated' : 'goals'}>
       {exercise.goals.map(({ says, run }, index) => {
         const known = results.value[index];
         const missed = known?.missed ?? null;
@@ -196,6 +238,7 @@ function Goals({ exercise, work, viewRun }: PlaygroundProps): JSX.Element {
               {missed !== null ? '✗ ' : isReached ? '✓ ' : ''}
               {says}
             </strong>{' '}
+            {known !== undefined && isOutdated(work) ? <span class="outdated">outdated</span> : null}{' '}
             {known === undefined || isReached || missed !== null ? null : (
               <span class="quiet">
                 {known.reached} of {exercise.seeds} seeds

@@ -1,7 +1,9 @@
 import { signal, type Signal } from '@preact/signals';
 import type { ShownExercise } from '../live/live-engine.js';
-import type { EngineInPage } from '../source/engine-in-page.js';
-import type { StudentEngine, StudentVerdict } from './student-engine.js';
+import { confirmLeaving, readStored, writeStored } from '../source/browser-storage.js';
+import type { Visit } from '../source/visit.js';
+import type { ViewMode } from '../view/view-mode.js';
+import type { StudentVerdict } from './student-engine.js';
 
 /** Progress on one goal: the number of seeds that passed, and the first seed that failed. */
 interface GoalResult {
@@ -9,36 +11,60 @@ interface GoalResult {
   readonly missed: StudentVerdict | null;
 }
 
-/** A student's code and results, preserved while one of the runs is being viewed. */
-export interface StudentWork {
+/** The text of the editor, and the JSON of the edits that can be undone. */
+export interface EditorContent {
+  readonly code: string;
+  readonly edits: string | null;
+}
+
+/**
+ * A student's code and results. The results belong to the visit. The code is shared by all tabs, so that it is there when
+ * the student opens the exercise again.
+ */
+export class StudentWork {
   readonly code: Signal<string>;
   readonly results: Signal<readonly GoalResult[]>;
-  /** The engine that has loaded the most recently tested code. */
-  readonly student: Signal<StudentEngine | null>;
-}
+  /** The code that the results are about. */
+  readonly testedCode: Signal<string | null>;
+  private readonly key: string;
 
-/** Restores the code saved in this browser, or starts from the exercise's starter code. Saves every later change. */
-export function resumeWork({ name, start }: ShownExercise): StudentWork {
-  const key = `splitbrain exercise ${name}`;
-  const code = signal(withStorage((storage) => storage.getItem(key)) ?? start);
-  code.subscribe((text) =>
-    withStorage((storage) => (text === start ? storage.removeItem(key) : storage.setItem(key, text))),
-  );
-  return { code, results: signal([]), student: signal(null) };
-}
-
-/** Some browsers block `localStorage` on `file:` pages. The student can still save the code to a file. */
-function withStorage<T>(use: (storage: Storage) => T): T | null {
-  try {
-    return use(localStorage);
-  } catch {
-    return null;
+  constructor(
+    visit: Visit,
+    private readonly exercise: ShownExercise,
+  ) {
+    this.key = `splitbrain exercise ${exercise.name}`;
+    this.code = signal(this.stored().code);
+    this.results = visit.signal<readonly GoalResult[]>('results', []);
+    this.testedCode = visit.signal<string | null>('tested code', null);
   }
+
+  /** Returns the latest content of any tab, or the exercise's starter code. */
+  stored(): EditorContent {
+    const code = readStored('localStorage', this.key) ?? this.exercise.start;
+    return { code, edits: readStored('localStorage', `${this.key} edits`) };
+  }
+
+  isStoredUnder(key: string | null): boolean {
+    return key === this.key || key === `${this.key} edits`;
+  }
+
+  store({ code, edits }: EditorContent): void {
+    this.code.value = code;
+    if (!writeStored('localStorage', this.key, code)) confirmLeaving();
+    writeStored('localStorage', `${this.key} edits`, edits ?? '');
+  }
+}
+
+/** A run of a student's code, with all that is needed to open it again. */
+export interface ViewedRun {
+  readonly code: string;
+  readonly repro: string;
+  readonly mode: ViewMode;
 }
 
 export interface PlaygroundProps {
   readonly exercise: ShownExercise;
   readonly work: StudentWork;
   /** Explains the shrunk failure of a seed. Without a seed, it shows the goal's first run on the Stage. */
-  readonly viewRun: (engine: EngineInPage, run: string, seed: string | null) => Promise<void>;
+  readonly viewRun: (code: string, run: string, seed: string | null) => Promise<void>;
 }

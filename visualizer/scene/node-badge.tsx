@@ -30,7 +30,7 @@ const NAMED_RADIUS_MIN = 8;
 /** A larger cluster has no timeout rings, which would fill the scene with motion. */
 const RINGS_MAX = 40;
 /** A node with a smaller radius, in pixels, does not show its term. */
-const TERM_RADIUS_MIN = 18;
+const TERM_RADIUS_MIN = 14;
 
 const EMBLEM_COLOURS = { neutral: '--follower', active: '--leader', passive: '--role-c' } as const;
 

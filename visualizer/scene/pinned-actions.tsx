@@ -3,7 +3,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import { useRun } from '../view/view-context.js';
 import { useSize } from '../canvas/use-canvas.js';
 import { messageActions, pinnedLeg } from '../interactive/manual-actions.js';
-import { ActionButtons, Lie } from '../interactive/manual-controls.js';
+import { ActionButtons, Lie, SplitForm } from '../interactive/manual-controls.js';
 import { ActionCard } from './action-card.js';
 import { NodeActions } from './node-actions.js';
 import { flightOf, fractionOf } from '../playback/flights.js';
@@ -18,6 +18,14 @@ const MARGIN = 4;
 export function PinnedActions({ layout }: { readonly layout: SceneLayout }): JSX.Element | null {
   const view = useRun();
   const { places } = layout;
+  if (view.openTool.value === 'split')
+    return (
+      <Card key="split" layout={layout} beside={{ x: layout.width / 2, y: layout.height / 2 }}>
+        <ActionCard title="the network">
+          <SplitForm />
+        </ActionCard>
+      </Card>
+    );
   const leg = pinnedLeg(view);
   const route = leg === null ? null : routeBetween(layout, leg.from, leg.to);
   if (leg !== null && route !== null) {
@@ -52,7 +60,8 @@ const NODES = `${SELECTION}, .node-body, .client rect`;
 const LABELS = `${NODES}, .timeout-ring, .tally, .scene text, .message-label rect, .envelope`;
 const WORDS =
   '.stage-side :is(h3, p, table, .grid-line), .stage-caption > span, .stage-tools > button, .stage-departure:not(.is-ahead)';
-const OBSTACLES = [`${LABELS}, ${WORDS}`, LABELS, NODES, SELECTION];
+const CAPTION = '.stage-caption > span';
+const OBSTACLES = [`${LABELS}, ${WORDS}`, `${LABELS}, ${CAPTION}`, LABELS, NODES, SELECTION];
 
 /** Places its content at the free spot of the Stage that is nearest to a point of the scene. */
 function Card({ layout, beside, children }: CardProps): JSX.Element {
@@ -85,7 +94,7 @@ function Card({ layout, beside, children }: CardProps): JSX.Element {
     card.style.top = `${Math.round((spot ?? area).y - scene.y)}px`;
   }, [width, height, layout, beside.x, beside.y]);
   return (
-    <div ref={element} class="pinned-actions">
+    <div ref={element} class="pinned-actions" tabIndex={-1}>
       {children}
     </div>
   );

@@ -13,6 +13,17 @@ export function releaseFocus(): void {
 }
 
 /**
+ * Moves the focus to the actions that a key has opened, once they are drawn. Tab would not reach them, because it passes
+ * the messages in flight, and selects each.
+ */
+export function focusActions(): void {
+  setTimeout(() => {
+    const opened = document.querySelector<HTMLElement>('.pinned-actions, .stage-tools:has(form)');
+    if (opened?.contains(document.activeElement) === false) opened.focus({ preventScroll: true });
+  });
+}
+
+/**
  * Returns the attributes that make an SVG shape a button. It must contain no text, because the name of a button has to
  * repeat all of its visible text.
  */
@@ -29,6 +40,7 @@ export function selectable<Shape extends SVGElement>(label: string, select: () =
       event.preventDefault();
       event.stopPropagation();
       select();
+      focusActions();
     },
   };
 }

@@ -1,7 +1,6 @@
 import type { JSX } from 'preact';
 import { useLayoutEffect } from 'preact/hooks';
-import { useSignal } from '@preact/signals';
-import { LowerPanel } from './inspect.js';
+import { LowerPanel, ParentMessages } from './inspect.js';
 import { useRun, type ViewContext } from '../view/view-context.js';
 import { lowerPanels } from '../view/lower-panel.js';
 import { SpaceTime } from '../space-time/space-time.js';
@@ -9,6 +8,8 @@ import { StatePanel } from '../state/state-panel.js';
 import { CompareRuns } from '../explain/compare-runs.js';
 import { keyStepsIn, type PlacedStep } from '../explain/explanation-of.js';
 import { KeyStepPanels } from '../explain/key-steps.js';
+import { useKept } from '../widgets/use-kept.js';
+import { comparedBranch } from '../view/parent-branch.js';
 
 /** If the key steps span more events than this, the diagram would be too dense to show them all at once. */
 const SPAN_MAX = 400;
@@ -21,7 +22,7 @@ const SPAN_MAX = 400;
 export function Explain({ isPlaced }: { readonly isPlaced: boolean }): JSX.Element {
   const view = useRun();
   const { model } = view;
-  const isComparing = useSignal(false);
+  const isComparing = useKept('compares with a passing run', false);
   const keySteps = keyStepsIn(view).value;
   useLayoutEffect(() => {
     if (!isComparing.value) showSteps(view, keySteps?.steps ?? []);
@@ -29,6 +30,7 @@ export function Explain({ isPlaced }: { readonly isPlaced: boolean }): JSX.Eleme
   if (isComparing.value) return <CompareRuns onClose={() => (isComparing.value = false)} />;
   // An invariant is about the states of the nodes, so their panel says more than a history without evidence.
   const showsState = model.marked.size === 0 && lowerPanels(model).length === 1 && model.hasStates;
+  const parent = comparedBranch(view);
   return (
     <main class="explain">
       <div class="column">
@@ -36,7 +38,7 @@ export function Explain({ isPlaced }: { readonly isPlaced: boolean }): JSX.Eleme
       </div>
       <div class="column">
         <SpaceTime numbered={keySteps?.steps} hasLegend={false} />
-        {showsState ? <ReplayedState /> : <LowerPanel />}
+        {parent !== undefined ? <ParentMessages branch={parent} /> : showsState ? <ReplayedState /> : <LowerPanel />}
       </div>
     </main>
   );

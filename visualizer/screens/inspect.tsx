@@ -58,7 +58,7 @@ function TabbedPanels(): JSX.Element {
   );
 }
 
-function ParentMessages({ branch }: { readonly branch: Branch }): JSX.Element {
+export function ParentMessages({ branch }: { readonly branch: Branch }): JSX.Element {
   return (
     <ParentBranch branch={branch}>
       <SpaceTime title="Parent branch" hasLegend={false} />

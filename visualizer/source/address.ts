@@ -124,7 +124,7 @@ export function writeAddress({ repro, view }: Address): string {
 export function readLessonAddress(hash: string): { readonly lesson: string; readonly index: number } | null {
   const fields = new URLSearchParams(hash.replace(/^#/, ''));
   const lesson = fields.get('lesson');
-  return lesson === null ? null : { lesson, index: Math.max(1, Number(fields.get('step')) || 1) - 1 };
+  return lesson === null ? null : { lesson, index: Math.max(1, Math.floor(Number(fields.get('step'))) || 1) - 1 };
 }
 
 export function lessonAddress(lesson: string, index: number): string {

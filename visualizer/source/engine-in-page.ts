@@ -4,9 +4,17 @@ import type { EngineAnswer, EngineCall } from '../live/engine-worker.js';
 import type { LiveEngine } from '../live/live-engine.js';
 import { inflate } from './inflate.js';
 import { loadProtocolViews } from './protocol-views.js';
+import { readStored, writeStored } from './browser-storage.js';
 
 /** The `id` of the element that contains the engine's script. */
 const ENGINE_ELEMENT_ID = 'engine';
+
+/** The key under which the tab keeps the scripts that register dropped scenarios, by the scenarios' names. */
+const DROPPED_KEY = 'splitbrain dropped scenarios';
+
+function droppedScenarios(): Readonly<Record<string, string>> {
+  return JSON.parse(readStored('sessionStorage', DROPPED_KEY) ?? '{}') as Record<string, string>;
+}
 
 interface Waiting {
   resolve(value: never): void;
@@ -37,8 +45,20 @@ export class EngineInPage {
       this.waiting.set(number, { resolve, reject });
       worker.postMessage(call);
     });
-    if (isRun(answer)) await loadProtocolViews(answer);
-    return answer;
+    if (!isRun(answer)) return answer;
+    await loadProtocolViews(answer);
+    // The engine adds the script only to the run of a dropped scenario. Later workers need it too.
+    if (answer.own !== undefined) {
+      const dropped = { ...droppedScenarios(), [answer.header.scenario]: answer.own };
+      writeStored('sessionStorage', DROPPED_KEY, JSON.stringify(dropped));
+    }
+    return this.withOwnCode(answer);
+  }
+
+  /** Adds the code of a user's scenario to its run, which can then be re-executed here and in a saved page. */
+  withOwnCode<Run extends PageRecord>(record: Run): Run {
+    const { file, scenario } = record.header;
+    return file === undefined ? record : { ...record, own: droppedScenarios()[scenario] ?? this.own };
   }
 
   /** Terminates the worker, for example when a run takes too long. The next call starts a new one. */
@@ -59,7 +79,8 @@ export class EngineInPage {
   private async start(): Promise<Worker> {
     const packed = this.page.getElementById(ENGINE_ELEMENT_ID)?.textContent.trim() ?? '';
     if (packed === '') throw new Error('this page was built without an engine');
-    const program = new Blob([await inflate(packed), '\n', this.own], { type: 'text/javascript' });
+    const scripts = [await inflate(packed), ...Object.values(droppedScenarios()), this.own];
+    const program = new Blob([scripts.join('\n')], { type: 'text/javascript' });
     const address = URL.createObjectURL(program);
     const worker = new Worker(address);
     worker.onmessage = ({ data }: MessageEvent<EngineAnswer>) => this.receive(data);

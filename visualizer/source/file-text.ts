@@ -1,4 +1,5 @@
 import { decodeText } from '../../base/text-decoding.js';
+import { hasTextExtension, unknownFileError } from '../../analysis/diagnosis/repro/file-kind.js';
 
 /** The file size limit, which is close to the maximum string length in browsers. */
 const BYTES_MAX = 500_000_000;
@@ -8,11 +9,15 @@ const BYTES_MAX = 500_000_000;
  *
  * @throws Error if the file is too large, corrupt or not text.
  */
-export async function fileText(file: Blob & { readonly name?: string }): Promise<string> {
+export async function fileText(file: File): Promise<string> {
   const [first, second] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
   const isPacked = first === 0x1f && second === 0x8b;
   const bytes = new Uint8Array(await (isPacked ? await unpacked(file) : notTooLarge(file)).arrayBuffer());
-  return decodeText(file.name ?? 'the file', bytes).replace(/^\ufeff/, '');
+  try {
+    return decodeText(file.name, bytes).replace(/^\ufeff/, '');
+  } catch (error) {
+    throw hasTextExtension(file.name) ? error : unknownFileError(file.name);
+  }
 }
 
 function notTooLarge<T extends { readonly size: number }>(file: T): T {

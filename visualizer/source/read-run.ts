@@ -56,6 +56,7 @@ export function readRun(data: unknown): RunReading {
     ...(typeof data['repro'] === 'string' ? { repro: data['repro'] } : {}),
     ...(typeof data['own'] === 'string' ? { own: data['own'] } : {}),
     ...(typeof data['readOnly'] === 'string' ? { readOnly: data['readOnly'] } : {}),
+    ...(typeof data['difference'] === 'string' ? { difference: data['difference'] } : {}),
     ...(isRecordedNarration(data['narration']) ? { narration: data['narration'] } : {}),
     ...readOpening(data['opensWith']),
     ...readAbout(data['about']),

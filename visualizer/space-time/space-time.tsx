@@ -15,7 +15,9 @@ import { drawDraggedMessage, dragMessage, type DraggedMessage } from './drag-mes
 import { theme } from '../widgets/theme.js';
 import { useLayers, useSize } from '../canvas/use-canvas.js';
 import { useAxisGestures, type GestureHandlers } from '../canvas/use-axis-gestures.js';
-import { useRun, useRunEffect } from '../view/view-context.js';
+import { useRun, useRunEffect, type ViewContext } from '../view/view-context.js';
+import type { MessageLeg } from '../../analysis/report/model/messages.js';
+import { canSelectMessages, pinnedLeg, selectMessage } from '../interactive/manual-actions.js';
 
 interface Tip {
   readonly x: number;
@@ -154,7 +156,8 @@ function useHandlers(
     onClick(x, y) {
       const found = hit(x, y);
       player.playing.value = false;
-      if (found !== null) player.goTo(found.at);
+      if (found?.leg && offersActions(view)) showActions(view, found.leg);
+      else if (found !== null) player.goTo(found.at);
       else if (x > GUTTER) seek(x);
     },
     onHover(x, y) {
@@ -168,6 +171,17 @@ function useHandlers(
       geometry.current === null ? null : dragMessage(view, geometry.current, hit(x, y), x, y, dragged),
   };
   return handlers;
+}
+
+/** Explain has no actions, and a parent branch is read-only. */
+function offersActions(view: ViewContext): boolean {
+  return view.viewMode.value !== 'explain' && canSelectMessages(view);
+}
+
+/** Selects a message, and brings up its actions. They apply only while the message is in flight. */
+function showActions(view: ViewContext, leg: MessageLeg): void {
+  selectMessage(view, leg);
+  if (pinnedLeg(view) === null) view.player.goTo(leg.sentAt);
 }
 
 function diagramLabel({ nodes, events }: RunModel): string {

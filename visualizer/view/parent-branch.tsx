@@ -5,6 +5,7 @@ import type { PageRecord } from '../../analysis/report/embed/embed-run.js';
 import type { Branch } from '../interactive/interactive-run.js';
 import { createView } from './create-view.js';
 import { RunContext, useRun, useRunEffect, type ViewContext } from './view-context.js';
+import { sharedAxis } from '../canvas/axis.js';
 
 /** Returns the branch that the displayed one is being compared with, if any. */
 export function comparedBranch({ live }: ViewContext): Branch | undefined {
@@ -20,18 +21,16 @@ export function ParentBranch(props: { readonly branch: Branch; readonly children
 /** Returns a view of another run that follows the current time or, in Explain, the event up to the first difference. */
 export function useSecondView(record: PageRecord, differsAt: number | null): ViewContext {
   const view = useRun();
-  const other = useMemo(
-    () => ({ ...createView(record, null, view.showsFuture, view.viewMode), differsAt, shownClock: view.shownClock }),
-    [record, view],
-  );
+  const other = useMemo(() => {
+    const own = createView(record, null, view.showsFuture, view.viewMode);
+    return { ...own, axis: sharedAxis(view.axis, own.model), differsAt, shownClock: view.shownClock };
+  }, [record, view]);
   useRunEffect(() => {
-    const { axis, player, model, viewMode } = view;
-    const [mode, from, to, now] = [axis.mode.value, axis.from.value, axis.to.value, player.now.value];
+    const { player, model, viewMode } = view;
+    const now = player.now.value;
     const cursor = player.cursor.value;
     const isAligned = viewMode.value === 'explain' && cursor <= differsAt! && model.timeOf(cursor) === now;
     untracked(() => {
-      other.axis.setMode(mode);
-      other.axis.show(from, to);
       if (isAligned) other.player.goTo(cursor);
       else other.player.seek(now);
     });

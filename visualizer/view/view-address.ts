@@ -5,29 +5,24 @@ import { impliedTab, shownTab, showTab, tabsOf } from './panel-tabs.js';
 import { stateViews } from './state-views.js';
 import { isPresenting } from './presentation-mode.js';
 import type { ViewContext } from './view-context.js';
+import { openLink, type Visit } from '../source/visit.js';
+import type { ViewMode } from './view-mode.js';
 
 /** The debounce interval for URL updates. Browsers limit how often a page may change its URL. */
 const ADDRESS_MS = 400;
 
 /** Keeps the URL in sync with the run and the view, so that it can be shared as a link. */
-export function syncAddress(view: ViewContext): () => void {
+export function syncAddress(view: ViewContext, visit: Visit): () => void {
   const { repro } = view.model.record;
   // An embedded page keeps its link, so that reloading it shows what its author chose.
   if (repro === undefined || 'embed' in document.documentElement.dataset) return () => {};
   let timer = 0;
-  let ownHash = location.hash;
-  const write = (hash: string): void => {
-    // This view stays until the next run has loaded, and must not overwrite that run's link.
-    if (location.hash !== ownHash) return;
-    history.replaceState(null, '', hash);
-    ownHash = location.hash;
-  };
   const stop = effect(() => {
     clearTimeout(timer);
-    const isStage = view.viewMode.value === 'stage';
-    if (view.player.playing.value && !isStage) return;
-    const address = { repro, view: isStage ? stageAddressOf(view) : addressOf(view) };
-    timer = window.setTimeout(() => write(writeAddress(address)), ADDRESS_MS);
+    const isPlaying = view.player.playing.value;
+    if (isPlaying && view.viewMode.value !== 'stage') return;
+    const address = { repro, view: isPlaying ? playingStage() : linkedView(view) };
+    timer = window.setTimeout(() => visit.replaceAddress(writeAddress(address)), ADDRESS_MS);
   });
   return () => {
     stop();
@@ -37,17 +32,38 @@ export function syncAddress(view: ViewContext): () => void {
 
 /** Opens another run by changing the URL, so that the browser's back button returns to this one. */
 export function openRun(repro: string, view: AddressedView): void {
-  history.pushState(null, '', writeAddress({ repro, view: { ...view, ...slideParameters(location.hash) } }));
-  // Assigning to `location.hash` would do nothing if the link is the same, as when a run is restarted unchanged.
-  dispatchEvent(new HashChangeEvent('hashchange', { newURL: location.href }));
+  openLink(writeAddress({ repro, view: { ...view, ...slideParameters(location.hash) } }));
 }
 
-/** The link to a Stage that is playing has no position, so that it plays from the start. */
-function stageAddressOf(view: ViewContext): AddressedView {
-  const show = isPresenting.value ? { show: 'presentation' } : {};
-  if (view.player.playing.value) return { view: 'stage', ...show };
+/** The view of a visit at the moment when the user left it. */
+export interface LeftView {
+  readonly view: AddressedView & { readonly view: ViewMode };
+  readonly wasPlaying: boolean;
+}
+
+/** Notes the view when the user leaves it. The URL is not enough: it lags behind, and a lesson's has no position. */
+export function noteViewOnLeaving(view: ViewContext, visit: Visit): () => void {
+  const describe = (): LeftView => ({
+    view: { ...addressOf(view), view: view.viewMode.value },
+    wasPlaying: view.player.playing.value,
+  });
+  const note = (): void => void visit.note('view', describe());
+  visit.onLeave = note;
+  return () => {
+    if (visit.onLeave === note) visit.onLeave = null;
+  };
+}
+
+/** Returns the parameters of a link to the present view. */
+export function linkedView(view: ViewContext): AddressedView {
+  if (view.viewMode.value !== 'stage') return addressOf(view);
   const { axis: _, from: __, to: ___, ...position } = addressOf(view);
   return { view: 'stage', ...position };
+}
+
+/** The URL of a Stage that is playing has no position, so that it plays from the start. */
+function playingStage(): AddressedView {
+  return { view: 'stage', ...(isPresenting.value && { show: 'presentation' }) };
 }
 
 /** Returns the parameters of a link for the player's position. */

@@ -15,6 +15,9 @@ export type LowerPanelName = 'outcomes' | 'load' | 'history' | ProgramLog;
 type CoveringPanelName = 'cluster' | 'story';
 export type InspectTab = LowerPanelName | CoveringPanelName;
 
+/** The request form, the list of pending events, or the form that splits the network. */
+export type Tool = 'request' | 'pending' | 'split';
+
 /** The state shared by all panels. */
 export interface ViewContext {
   readonly model: RunModel;
@@ -42,8 +45,7 @@ export interface ViewContext {
   readonly showsFuture: boolean;
   /** Null if the run cannot be re-executed in the browser and is therefore read-only. */
   readonly live: InteractiveRun | null;
-  /** The tool that is open below the cluster: the request form or the list of pending events. */
-  readonly openTool: Signal<'request' | 'pending' | null>;
+  readonly openTool: Signal<Tool | null>;
   /** The index of the first event that differs from the parent branch, or null for the original run. */
   readonly differsAt: number | null;
   /** The text announced to screen readers. */

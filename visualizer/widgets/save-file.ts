@@ -1,4 +1,4 @@
-import type { TraceHeader } from '../../engine/index.js';
+import type { RunRecord } from '../../engine/index.js';
 
 /** Starts a browser download. */
 export function saveFile(name: string, content: Blob): void {
@@ -9,7 +9,8 @@ export function saveFile(name: string, content: Blob): void {
   URL.revokeObjectURL(link.href);
 }
 
-/** Returns a file name made of the scenario, the seed and an extension. */
-export function nameOfRun({ scenario, seed }: TraceHeader, extension: string): string {
-  return `${`${scenario}-${seed}`.replaceAll(/[^\w.-]+/g, '-')}.${extension}`;
+/** Returns a file name made of the scenario and the seed. The start of the digest tells branches and settings apart. */
+export function nameOfRun({ header, footer }: RunRecord, extension: string): string {
+  const parts = [header.scenario, header.seed, footer.digest.slice(0, 6)].filter((part) => part !== '');
+  return `${parts.join('-').replaceAll(/[^\w.-]+/g, '-')}.${extension}`;
 }

@@ -128,6 +128,19 @@ export function fromCatalogue(name: string, isTyped: boolean): ScenarioCode {
   return { named: ['scenarioNamed', ...(isTyped ? ['type Scenario'] : [])], local: [], before };
 }
 
+/** @param path the file of a user's scenario or script, relative to the test */
+export function loadingCode(path: string, isTyped: boolean): ScenarioCode {
+  const isScript = /\.txt$/i.test(path);
+  const load = isScript ? 'loadScriptScenario' : 'loadScenario';
+  const loaded = `await ${load}(fileURLToPath(new URL(${quoted(path)}, import.meta.url)))`;
+  const needsCast = isTyped && !isScript;
+  return {
+    named: needsCast ? ['type Scenario'] : [],
+    local: [`import { fileURLToPath } from 'node:url';`, `import { ${load} } from 'splitbrain/node';`],
+    before: `\nconst scenario = ${needsCast ? `(${loaded}) as Scenario` : loaded};\n`,
+  };
+}
+
 function oneLine(settings: Readonly<Record<string, string>>): string {
   const fields = Object.entries(settings).map(([name, value]) => `${JSON.stringify(name)}: ${JSON.stringify(value)}`);
   return `{ ${fields.join(', ')} }`;

@@ -29,6 +29,8 @@ export interface PageRecord extends RunRecord {
   readonly explanation?: PageExplanation;
   /** The view and the position at which the page opens, unless its address has any. They are those of a link. */
   readonly opensWith?: { readonly view?: string; readonly at?: number; readonly event?: number };
+  /** If present, the run differs from the file from which it was opened, and this sentence says how. */
+  readonly difference?: string | undefined;
   /** Remarks about the run, such as settings that had no effect. */
   readonly notes?: readonly string[];
 }

@@ -10,13 +10,14 @@ import { legibleReport } from './legible-report.js';
 import { additions, briefFailureScreen, noteLines, runScreen, summaryLines, warningLines } from './run-screen.js';
 import type { Terminal } from './terminal.js';
 import { replayOutcome, type ReplayOutcome } from '../replay-outcome.js';
+import { TRACE_DIFFERS } from '../../diagnosis/repro/saved-run-difference.js';
 
 /** The message for each outcome. The first difference, if any, is appended to it. */
 const SENTENCES: Readonly<Record<ReplayOutcome, string>> = {
   same: 'identical to the recorded run',
   sameFailure: 'identical to the recorded run, which has a violation',
   sameUndecided: 'identical to the recorded run, which is undecided',
-  different: 'the run differs from the trace',
+  different: TRACE_DIFFERS,
   earlierTrace: "undecided: the trace was recorded under earlier rules, and today's give another run",
   earlierRepro: `undecided: the saved run passes, but ${NO_EVIDENCE_OF_FIX}`,
   there: 'the failure still occurs',

@@ -1,4 +1,5 @@
-import { createServer } from 'node:http';
+import { once } from 'node:events';
+import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Command } from 'commander';
 import { UsageError } from '../../../base/errors.js';
@@ -12,8 +13,15 @@ import { BUG_HELP, portOption, seedOption, settingOption } from '../options.js';
 
 interface OpenFlags extends PageOptions {
   readonly bugNote?: string;
-  readonly port: number;
+  readonly port?: number;
 }
+
+/**
+ * A browser keeps a page's work by host and port, so a restarted command must listen where the last one did. If another
+ * command has this port, the next free one is taken.
+ */
+const USUAL_PORT = 7717;
+const PORTS_TRIED = 20;
 
 export function addOpen(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
@@ -30,7 +38,11 @@ export function addOpen(program: Command, context: CommandContext, done: (code: 
     .option('-s, --seed <seed>', 'seed, if the argument is a scenario', seedOption, '1')
     .option('--set <key=value>', 'override a scenario field (repeatable)', settingOption)
     .option('-b, --bug <name>', BUG_HELP)
-    .option('-p, --port <port>', 'port to listen on; 0 picks a free one', portOption, 0)
+    .option(
+      '-p, --port <port>',
+      `port to listen on; 0 picks any free one (default: the first free one from ${USUAL_PORT})`,
+      portOption,
+    )
     .addHelpText(
       'after',
       `
@@ -63,12 +75,7 @@ Examples:
         if (file === undefined) return response.writeHead(404).end();
         return response.writeHead(200, { 'content-type': file.type, 'cache-control': 'no-store' }).end(file.body);
       });
-      await new Promise<void>((resolve, reject) => {
-        server
-          .once('error', (error) => reject(portProblem(error, flags.port)))
-          .listen(flags.port, '127.0.0.1', resolve);
-      });
-      const { port } = server.address() as AddressInfo;
+      const port = await (flags.port === undefined ? listenOnUsualPort(server, onNote) : listen(server, flags.port));
       const subject = target ?? (site === null ? 'the catalogue' : 'the site');
       terminal.out(`${subject} is at http://127.0.0.1:${port}/   (press Ctrl-C to stop)`);
       if (flags.bugNote !== undefined) terminal.out(flags.bugNote);
@@ -77,6 +84,23 @@ Examples:
       server.closeAllConnections();
       done(EXIT.ok);
     });
+}
+
+/** Returns the port on which the server listens. */
+async function listen(server: Server, port: number): Promise<number> {
+  await once(server.listen(port, '127.0.0.1'), 'listening').catch((error: Error) => {
+    throw portProblem(error, port);
+  });
+  return (server.address() as AddressInfo).port;
+}
+
+async function listenOnUsualPort(server: Server, onNote: (note: string) => void): Promise<number> {
+  let port: number | undefined;
+  for (let offset = 0; port === undefined && offset < PORTS_TRIED; offset++)
+    port = await listen(server, USUAL_PORT + offset).catch(() => undefined);
+  if (port !== USUAL_PORT)
+    onNote(`port ${USUAL_PORT} is in use; the browser keeps the code of exercises separately for each port`);
+  return port ?? listen(server, 0);
 }
 
 function portProblem(error: Error, port: number): Error {

@@ -225,7 +225,7 @@ async function replayRunaway(
 /** Reads a repro again, because the worker that first read it has been terminated. */
 async function reproIn(file: string): Promise<Repro | undefined> {
   if (file === '-') return undefined;
-  const { looksLikeRepro } = await import('../../workers/jobs/replay-job.js');
+  const { looksLikeRepro } = await import('../../../analysis/diagnosis/repro/file-kind.js');
   const { readRepro } = await import('../../../analysis/diagnosis/repro/repro.js');
   const text = new TextPieces(file);
   const [beginning = ''] = text;

@@ -67,7 +67,7 @@ async function runOf(file: string): Promise<{ readonly repro: string; readonly s
     const continued = runScenario(scenario, { seed, interventions, ...(bug !== undefined && { bug }) });
     return { repro: reproText(makeRepro(continued, {})), source: file };
   }
-  if (await isReplayed(file)) {
+  if (isReplayed(file)) {
     const repro = withLocatedScenario(readRepro(text, shown(file)), file);
     if (repro.file !== undefined) await loadScenarioOf(repro, loadScenario);
     return { repro: reproText(repro), source: repro.file === undefined ? undefined : storedPath(repro.file) };

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../../base/errors.js';
 import type { Settings } from '../../../harness/index.js';
@@ -8,6 +8,8 @@ import { isScript, extensionOf, formatExtensionOf, shown } from './files.js';
 import { TextPieces } from './text-pieces.js';
 import { pageHtml } from './page-html.js';
 import { isReplayed, TRACES } from './is-replayed.js';
+import { fileKind, hasTextExtension, unknownFileError } from '../../../analysis/diagnosis/repro/file-kind.js';
+import { historyError } from './refuse-history.js';
 
 /** The options that select which run to show when the target is a scenario. */
 export interface PageOptions {
@@ -41,6 +43,31 @@ export async function pageFor(
     const { embedLesson } = await import('../../../analysis/report/embed/embed-run.js');
     return () => embedLesson(pageHtml(), { file: CAP_LESSON });
   }
+  return pageOfTarget(target, options, executor).catch((error: unknown) => {
+    throw error instanceof UsageError ? (wrongFileError(target) ?? error) : error;
+  });
+}
+
+/** Returns the error for a file of a kind that `open` does not show, for which a parser's errors would mislead. */
+function wrongFileError(file: string): UsageError | undefined {
+  if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return undefined;
+  const name = shown(file);
+  try {
+    const kind = fileKind(file, beginningOf(file));
+    if (kind === undefined) return unknownFileError(name);
+    return kind === 'history' ? historyError(name) : undefined;
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    return hasTextExtension(file) ? error : unknownFileError(name);
+  }
+}
+
+function beginningOf(file: string): string {
+  const [beginning = ''] = new TextPieces(file);
+  return beginning;
+}
+
+async function pageOfTarget(target: string, options: PageOptions, executor: Executor): Promise<() => string> {
   if (isLesson(target)) return (await import('./teaching-pages.js')).lessonPage(target, options.onNote);
   const { withPlayground } = await import('../../../analysis/report/embed/embed-run.js');
   const html = await pageOf(target, options, executor).then(
@@ -70,8 +97,7 @@ function hasRunOptions({ set, bug, seed }: PageOptions): boolean {
 
 /** True if the file is the trace of a run that cannot be repeated, so that its own events have to be shown. */
 function isRealTimeTrace(file: string): boolean {
-  const [beginning = ''] = new TextPieces(file);
-  return /^.*"realTime":true,"level"/.test(beginning);
+  return /^.*"realTime":true,"level"/.test(beginningOf(file));
 }
 
 async function pageOf(target: string, options: PageOptions, executor: Executor): Promise<string> {
@@ -92,7 +118,7 @@ async function pageOf(target: string, options: PageOptions, executor: Executor):
       await executor.submit({ kind: 'script', file: target, htmlFile });
       return readFileSync(htmlFile, 'utf8');
     }
-    const report = (await isReplayed(target))
+    const report = isReplayed(target)
       ? (await executor.submit({ kind: 'replay', file: target, settings: options.set, ...shape })).run
       : await executor.submit({
           kind: 'run',

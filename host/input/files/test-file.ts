@@ -3,13 +3,18 @@ import { UsageError } from '../../../base/errors.js';
 import { isComposed } from '../../../engine/layout/parts-of.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
-import { fromCatalogue, testCode, type ScenarioCode } from '../../../analysis/diagnosis/repro/test-code.js';
+import {
+  fromCatalogue,
+  loadingCode,
+  testCode,
+  type ScenarioCode,
+} from '../../../analysis/diagnosis/repro/test-code.js';
 import { quoted } from '../../../analysis/diagnosis/repro/typescript-text.js';
 import { ANSWER_EXPORT } from '../../../teaching/exercises/own-instances.js';
 import { secretMask, secretSettings } from '../../workers/secret-settings.js';
 import { loadScenario } from '../loading/load.js';
 import { loadScenarioOf } from '../loading/loaded-scenarios.js';
-import { extensionOf, isCodeFile, isScript, storedPath } from './files.js';
+import { extensionOf, isCodeFile, storedPath } from './files.js';
 import { writeOutput } from '../../output/write-output.js';
 import { relativePath } from '../../../base/node/native-paths.js';
 
@@ -62,15 +67,4 @@ async function plainExport(source: string): Promise<string | undefined> {
   const { exportedScenario } = await import('../loading/load-code.js');
   const [name, scenario, exported] = await exportedScenario(source);
   return isComposed(scenario.protocol) || ANSWER_EXPORT in exported ? undefined : name;
-}
-
-function loadingCode(path: string, isTyped: boolean): ScenarioCode {
-  const load = isScript(path) ? 'loadScriptScenario' : 'loadScenario';
-  const loaded = `await ${load}(fileURLToPath(new URL(${quoted(path)}, import.meta.url)))`;
-  const needsCast = isTyped && !isScript(path);
-  return {
-    named: needsCast ? ['type Scenario'] : [],
-    local: [`import { fileURLToPath } from 'node:url';`, `import { ${load} } from 'splitbrain/node';`],
-    before: `\nconst scenario = ${needsCast ? `(${loaded}) as Scenario` : loaded};\n`,
-  };
 }

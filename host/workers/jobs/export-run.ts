@@ -21,7 +21,7 @@ import { withBase, withLocatedScenario } from '../../input/files/scenario-locati
 import { linesOf, TextPieces } from '../../input/files/text-pieces.js';
 import type { Executor } from '../pool/executor.js';
 import { withoutSecrets } from '../secret-settings.js';
-import { looksLikeRepro } from './replay-job.js';
+import { looksLikeRepro } from '../../../analysis/diagnosis/repro/file-kind.js';
 import { shellWord } from '../../../analysis/report/shell-words.js';
 
 export interface ExportFlags {

@@ -11,12 +11,6 @@ export function environmentNote(recorded: HostEnvironment = {}, { result }: Scen
   return changes.length === 0 ? [] : [`this machine differs from the recording's: ${changes.join(', ')}`];
 }
 
-/** Returns a note if a repro has a digest, and no longer gives it. */
-export function changedRunNote(saved: string | undefined, { result }: ScenarioRun): string[] {
-  if (saved === undefined || saved === result.digest) return [];
-  return [`the digest differs from the saved run's (${saved}): the code, the scenario or splitbrain has changed`];
-}
-
 /** Describes how a replay differs from its trace, and the changes of the machine that may explain it. */
 export function differenceFrom(
   trace: TraceFrame,

@@ -44,7 +44,7 @@ import { optionsToShow } from '../../../harness/check/scenario-run.js';
 import { isScript, storedPath } from '../../input/files/files.js';
 import { finalReadsOf } from '../../../harness/description/final-reads.js';
 import type { ExecutionMode } from '../../../engine/config.js';
-import { changedRunNote, differenceFrom, environmentNote } from './replay-difference.js';
+import { differenceFrom, environmentNote } from './replay-difference.js';
 import { unusedChoiceNotes } from '../../../harness/run/notes.js';
 import { changedOptions, replacedSettingsNotes } from '../../../analysis/diagnosis/repro/replaced-settings.js';
 import { runEvidence } from '../../../analysis/search/fixes/run-evidence.js';
@@ -52,6 +52,13 @@ import { applySettings } from '../../input/loading/apply-settings.js';
 import { warnIfRenamed } from '../../input/loading/loaded-scenarios.js';
 import { withLocatedScenario } from '../../input/files/scenario-location.js';
 import { fieldSettings } from '../../../harness/instances/modules-setting.js';
+import { looksLikeRepro } from '../../../analysis/diagnosis/repro/file-kind.js';
+import {
+  changedRunNote,
+  differenceFromRepro,
+  missingViolationText,
+  TRACE_DIFFERS,
+} from '../../../analysis/diagnosis/repro/saved-run-difference.js';
 
 type ReplayJob = Extract<Job, { kind: 'replay' }>;
 
@@ -104,11 +111,6 @@ function nameOf(file: string): string {
   return file === '-' ? 'standard input' : file;
 }
 
-/** True if the text appears to be a repro rather than a trace. */
-export function looksLikeRepro(text: string): boolean {
-  return text.slice(0, 4_096).includes('splitbrain-repro');
-}
-
 async function replayTrace(
   job: ReplayJob,
   text: Iterable<string>,
@@ -159,6 +161,7 @@ async function replayTrace(
       ? []
       : executionModeNote(run, () => runScenario(scenario, { ...common, ...PURPOSE.verdict }));
   const chosen = outputs.htmlFile === undefined ? {} : await inMacrotask(() => choicesToRepeat(run, trace, common));
+  const written = { ...outputs, ...page, ...chosen, notes, difference: traceNotice(difference) };
   return {
     file: job.file,
     of: 'trace',
@@ -168,10 +171,17 @@ async function replayTrace(
     digest: run.result.digest,
     recorded: footer.digest,
     ...(isEarlier(header) && { earlierRules: true }),
-    run: await inMacrotask(() =>
-      reportOf(run, header.settings, options.trace, { ...outputs, ...page, ...chosen, notes }, fileLines(job.file)),
-    ),
+    run: await inMacrotask(() => reportOf(run, header.settings, options.trace, written, fileLines(job.file))),
   };
+}
+
+function traceNotice(difference: string | null): string | undefined {
+  return difference === null ? undefined : `${TRACE_DIFFERS}: ${difference}`;
+}
+
+/** The page has its own notice for earlier rules, and a --set is meant to change the run. */
+function reproNotice({ settings }: ReplayJob, repro: Repro, run: ScenarioRun): string | undefined {
+  return isEarlier(repro) || settings !== undefined ? undefined : differenceFromRepro(repro, run, run.result.digest);
 }
 
 function refuseRealTime({ header }: TraceFrame, file: string): void {
@@ -269,7 +279,7 @@ async function replayRepro(
   const shown = repro.property === undefined || failure === 'there';
   const changes = run.result.digest === repro.digest ? [] : environmentNote(repro.recordedWith, run);
   // Another verdict, or a --set, already shows that the run has changed.
-  if (shown && job.settings === undefined) changes.unshift(...changedRunNote(repro.digest, run));
+  if (shown && job.settings === undefined) changes.unshift(...changedRunNote(repro.digest, run.result.digest));
   if (run.verdict === 'violation' || run.warnings.length > 0) {
     const changed = changedOptions(known, scenario).map((option) => `the repro has the ${option}`);
     changes.push(...changed, ...replacedSettingsNotes(known, scenario));
@@ -278,6 +288,7 @@ async function replayRepro(
     ...outputs,
     ...page,
     choices: repro,
+    difference: reproNotice(job, repro, run),
     notes: [
       ...(isEarlier(repro) ? [EARLIER_RULES_NOTE] : []),
       ...loaded.notes,
@@ -295,9 +306,7 @@ async function replayRepro(
     file: job.file,
     of: 'repro',
     same: shown,
-    difference: shown
-      ? null
-      : `the repro expects a violation of ${repro.property!}, but this run ${describeOutcome(run)}`,
+    difference: shown ? null : missingViolationText(repro.property!, run),
     ...(failure === 'gone' && !needsSearch ? await resultOfPass(loaded, run, host) : { failure }),
     digest: run.result.digest,
     recorded: repro.digest ?? null,
@@ -350,12 +359,6 @@ async function resultOfPass(
   const isUnchanged = repro.property === undefined && repro.digest === run.result.digest;
   const isConclusive = isChecked && (isUnchanged || !isEarlier(repro));
   return { failure: isConclusive ? 'gone' : null, ...(notChecked.length > 0 && { notChecked }) };
-}
-
-function describeOutcome({ verdict, violations }: ScenarioRun): string {
-  if (verdict === 'undecided') return 'is undecided';
-  const broken = [...new Set(violations.map(({ property }) => property))];
-  return broken.length === 0 ? 'has no violation' : `violates ${broken.join(', ')}`;
 }
 
 function outputLevel({ htmlFile, traceLevel }: Outputs): { trace: 'events' | 'states'; executionMode: ExecutionMode } {

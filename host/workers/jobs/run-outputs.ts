@@ -70,6 +70,8 @@ export interface Outputs extends RunOutputs {
   readonly previewViolation?: Violation | undefined;
   /** The time at which the page opens on the Stage, unless the run has failed by then. */
   readonly opensAt?: number;
+  /** The sentence with which the page says that the run differs from the file that was replayed. */
+  readonly difference?: string | undefined;
   /** Notes to add to the report. */
   readonly notes?: readonly string[];
 }
@@ -190,9 +192,18 @@ export function writeOutputs(
     // The visualizer reconstructs the history from the events.
     const parts = outputs.partsOf!(run, settings, outputs.choices);
     const readOnly = readOnlyNote(run.scenario.protocol);
-    const { opensAt = Infinity } = outputs;
+    const { opensAt = Infinity, difference } = outputs;
     const opening = opensAt <= run.result.virtualTime && { opensWith: { view: 'stage', at: opensAt } };
-    const record = { header, events: run.result.trace!.events(), footer, reproduce, ...parts, ...readOnly, ...opening };
+    const record = {
+      header,
+      events: run.result.trace!.events(),
+      footer,
+      reproduce,
+      difference,
+      ...parts,
+      ...readOnly,
+      ...opening,
+    };
     const pack = (text: string): string => deflateRawSync(mask(text)).toString('base64');
     writeOutput(file, mapped(embedLongRun(pageHtml(), record, pack), mask), { kind: 'run page' });
   });

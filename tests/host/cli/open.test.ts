@@ -1,6 +1,8 @@
 import { request } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { ended, Workplace } from './workplace.js';
+import { UNKNOWN_FILES } from './unknown-files.js';
+import { startOpen } from './start-open.js';
+import { Workplace } from './workplace.js';
 
 let place: Workplace;
 beforeAll(() => {
@@ -20,20 +22,35 @@ describe('open', () => {
         .end();
     });
   it('serves the visualizer to localhost only, and exits on Ctrl-C', async () => {
-    const child = place.start(['open', 'raft/bug-stale-read']);
-    const over = ended(child);
-    const url = await new Promise<string>((resolve, reject) => {
-      let said = '';
-      child.stdout?.on('data', (piece: Buffer) => {
-        said += piece.toString();
-        const found = /http:\/\/127\.0\.0\.1:\d+\//.exec(said);
-        if (found !== null) resolve(found[0]);
-      });
-      void over.then(({ stderr }) => reject(new Error(stderr)));
-    });
+    const command = await startOpen(place, 'raft/bug-stale-read', '--port', '0');
+    const { url } = command;
     expect(await Promise.all([ask(url, '/'), ask(url, '/', 'evil.example'), ask(url, '/x')])).toEqual([200, 403, 404]);
     expect(await ask(url, '/?lesson=why-majorities&step=3&embed=1')).toBe(200);
-    child.kill('SIGINT');
-    expect((await over).status).toBe(0);
+    expect((await command.stop()).status).toBe(0);
+  });
+
+  it('listens on the same port after a restart, and says so if another command has that port', async () => {
+    const first = await startOpen(place, 'cap');
+    const beside = await startOpen(place, 'cap');
+    expect(beside.url).not.toBe(first.url);
+    expect((await beside.stop()).stderr).toContain('port 7717 is in use');
+    await first.stop();
+    expect((await startOpen(place, 'cap')).url).toBe(first.url);
+  });
+
+  it.each(Object.entries(UNKNOWN_FILES))('says in one sentence that it cannot show %s', async (name, content) => {
+    place.write(name, content);
+    const { status, stderr } = await place.run(['open', name]);
+    expect([status, stderr.trim().split('\n').at(-1)]).toEqual([
+      2,
+      `splitbrain: ${name} is not a trace, repro, scenario, lesson or history`,
+    ]);
+  });
+
+  it.each([
+    ['typo.yaml', 'name: a\nprotocol: rafft\n', 'unknown protocol "rafft"'],
+    ['seen.edn', '{:type :invoke, :f :read, :process 0}', 'splitbrain check seen.edn'],
+  ])('explains the mistake in %s', async (name, content, says) => {
+    expect((await place.run(['open', place.write(name, content)])).stderr).toContain(says);
   });
 });

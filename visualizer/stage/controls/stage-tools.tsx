@@ -28,7 +28,7 @@ export function StageTools({ canRestart }: { readonly canRestart: boolean }): JS
   }, [view, node, message]);
   if (live === null) return null;
   return (
-    <div class="stage-tools">
+    <div class="stage-tools" tabIndex={-1}>
       <EngineStatus live={live} />
       {openTool.value === 'request' && node === null ? <RequestForm selected={null} /> : null}
       {canHeal ? (

@@ -1,4 +1,4 @@
-import type { SimulationInput } from './config.js';
+import { type SimulationInput, sessionOf } from './config.js';
 import type { ClientsConfig } from './clients/clients-config.js';
 import { checkDistribution } from './random/distribution-check.js';
 import type { Intervention } from './control/intervention.js';
@@ -10,6 +10,7 @@ import type { LinkRule } from './network/links.js';
 import { checkBug } from './protocol/runtime.js';
 import { formatDuration } from './time.js';
 import { checkSettingTimes, checkTime, checkTimeFields } from './time-check.js';
+import { hasWorkload } from './operations/has-workload.js';
 
 /** Words that have a special meaning in fault selectors, and so cannot be used as node names. */
 const RESERVED = new Set(['all', 'clients', 'subject', 'peer']);
@@ -43,6 +44,7 @@ export function checkConfig(config: SimulationInput): void {
   checkProbability(config.disk?.reorder, 'disk.reorder');
   checkProbability(config.disk?.lyingSync, 'disk.lyingSync');
   if (config.clients !== undefined) checkClients(config.clients);
+  checkSession(config);
   config.script?.forEach(({ at }, i) => checkTime(at, 'script', `script operation ${i + 1}, "at"`));
   config.faults?.forEach(checkFault);
   config.interventions?.forEach(checkIntervention);
@@ -131,8 +133,18 @@ function checkProbability(value: number | undefined, where: string): void {
   throw new UsageError('probability', `${where}: expected a probability from 0 to 1, got ${value}`);
 }
 
-function checkClients({ count, operations, rate, keys, skew }: ClientsConfig): void {
-  if (!(Number.isInteger(count) && count >= (operations.length > 0 ? 1 : 0))) {
+function checkSession(config: SimulationInput): void {
+  const { clients } = config;
+  if (clients?.session === undefined) return;
+  if (typeof sessionOf(config) !== 'function')
+    throw new UsageError('session', `clients.session: expected a generator function, got ${String(clients.session)}`);
+  if (clients.operations.length > 0 || clients.rate !== undefined)
+    throw new UsageError('session', 'clients.session cannot be combined with operations or rate');
+}
+
+function checkClients(clients: ClientsConfig): void {
+  const { count, operations, rate, keys, skew } = clients;
+  if (!(Number.isInteger(count) && count >= (hasWorkload(clients) ? 1 : 0))) {
     throw new UsageError('clients', `clients.count: expected an integer ≥ 1, got ${count}`);
   }
   if (rate !== undefined && !(rate > 0 && rate < Infinity)) {

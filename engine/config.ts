@@ -18,6 +18,7 @@ import type { SystemCall } from './programs/system-calls.js';
 import type { GivenState } from './protocol/given-state.js';
 import type { DeniedHazards, MetHazard } from './programs/hazard.js';
 import type { Plain } from './protocol/shape.js';
+import type { ClientSession } from './sessions/session.js';
 
 /**
  * Network behaviour: a default rule for all links, and exceptions in `links`. If several exceptions match, the last one
@@ -247,6 +248,12 @@ export interface SimulationConfig {
   };
   readonly disk?: DiskConfig;
   readonly clients?: ClientsConfig;
+  /**
+   * The function for `clients.session: true`, and for the entries of the script that have `session`.
+   *
+   * @internal
+   */
+  readonly session?: ClientSession;
   /** Client operations at fixed times. */
   readonly script?: readonly ScriptedOperation[];
   /** The fault plan. */
@@ -323,6 +330,14 @@ export interface SimulationConfig {
 export interface SimulationInput extends Omit<SimulationConfig, 'faults' | 'interventions'> {
   readonly faults?: readonly FaultInput[];
   readonly interventions?: readonly WithTarget<Intervention>[];
+}
+
+/** Returns the function that the clients of a run follow, if there is one. */
+export function sessionOf({
+  clients,
+  session,
+}: Pick<SimulationConfig, 'clients' | 'session'>): ClientSession | undefined {
+  return typeof clients?.session === 'function' ? clients.session : session;
 }
 
 /** Returns the time at which the set-up phase ends, or 0 if there is none. */

@@ -106,6 +106,13 @@ export type {
   ScriptedOperation,
   TargetPolicy,
 } from './clients/clients-config.js';
+export type {
+  ClientSession,
+  SessionAction,
+  SessionChoices,
+  SessionClient,
+  SessionOutcome,
+} from './sessions/session.js';
 export type { Distribution } from './random/distribution.js';
 export type { LinkRule } from './network/links.js';
 export type { DiskConfig } from './nodes/disk.js';

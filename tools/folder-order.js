@@ -5,8 +5,8 @@
 // oxfmt-ignore
 export const folderOrder = {
   engine: [
-    'content', 'random', 'drafts', 'trace', 'programs', 'protocol', 'layout', 'selectors', 'operations', 'events', 'nodes',
-    'membership', 'network', 'byzantine', 'faults', 'election', 'control', 'clients', 'parts', 'bridge', 'kernel',
+    'content', 'random', 'drafts', 'trace', 'programs', 'protocol', 'layout', 'selectors', 'operations', 'sessions', 'events',
+    'nodes', 'membership', 'network', 'byzantine', 'faults', 'election', 'control', 'clients', 'parts', 'bridge', 'kernel',
   ],
   harness: [
     'wording', 'stored', 'faults', 'load', 'fields', 'history', 'schema', 'swarm', 'description', 'liveness', 'check',

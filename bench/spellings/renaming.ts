@@ -4,9 +4,10 @@ import type { Plain } from '../../engine/index.js';
 import { kindsOf } from '../../engine/protocol/request-kinds.js';
 import type { Scenario } from '../../harness/index.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 
 type Names = Readonly<Record<string, string>>;
-type Operation = NonNullable<ScenarioDefinition['clients']>['operations'][number] & { args: Plain };
+type Operation = NonNullable<ScenarioInput['clients']>['operations'][number] & { args: Plain };
 type Handler = (node: unknown, request: { readonly args: Plain }) => void;
 
 /** The first three are aliases that the model `kv` knows, so the check of the history keeps its meaning. */

@@ -1,27 +1,8 @@
 import { textOfThrown, UsageError } from '../../base/errors.js';
 import { isObject } from '../../base/objects.js';
-import { framesOf, isInPackage, type StackFrame } from '../../base/stack-frames.js';
+import { framesOf, isInPackage } from '../../base/stack-frames.js';
 import { CheckError } from '../check-error.js';
-
-/** The services with which a host reports the code of a user's check as it does a handler. */
-export interface OwnCodeHost {
-  /**
-   * Tells a watchdog that the named code has begun.
-   *
-   * @returns the argument for `leave`
-   */
-  enter(name: string): number;
-  leave(before: number): void;
-  /** Maps a frame of compiled code to its source. */
-  locate(frame: StackFrame): StackFrame;
-}
-
-let host: OwnCodeHost | undefined;
-
-/** Sets the host of this thread. Checkers get only a history and a model, so it cannot be an argument of theirs. */
-export function setOwnCodeHost(given: OwnCodeHost): void {
-  host = given;
-}
+import { ownCodeHost, positionPrefix } from '../../base/own-code-host.js';
 
 /** The code of a user's model or history function. Its mistakes are reported with its name and line. */
 export class OwnCode {
@@ -42,6 +23,7 @@ export class OwnCode {
   watched<Args extends unknown[], Result>(part: string, code: (...args: Args) => Result): (...args: Args) => Result {
     const name = `${part} of ${this.name}`;
     return (...args) => {
+      const host = ownCodeHost();
       const before = host?.enter(name) ?? 0;
       try {
         const result = code(...args);
@@ -76,9 +58,7 @@ export class OwnCode {
   /** Returns an error that begins with the line that threw `cause`, or else with the line of the definition. */
   mistake(message: string, hint?: string, cause?: unknown): UsageError {
     const frame = framesOf(cause).find((thrownAt) => !isInPackage(thrownAt)) ?? framesOf(this.definition)[1];
-    const source = frame && (host?.locate(frame) ?? frame);
-    const position = source === undefined ? '' : `${source.file}:${source.line}:${source.column}: `;
-    return Object.assign(new UsageError('unfit-check', position + message, hint), { cause });
+    return Object.assign(new UsageError('unfit-check', positionPrefix(frame) + message, hint), { cause });
   }
 }
 

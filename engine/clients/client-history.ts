@@ -119,7 +119,7 @@ export class ClientHistory {
   recordIssued({ client, operation, asked, route }: OpenOperation, isTargeted: boolean): void {
     if (this.measured !== null || operation.isFinal === true) return;
     const { kernel } = this;
-    const { request, args, keep } = operation;
+    const { request, args, keep, turn } = operation;
     const scripted: Writable<ScriptedOperation> = {
       at: kernel.now,
       client: kernel.clientNames[client]!,
@@ -127,6 +127,7 @@ export class ClientHistory {
       args,
     };
     if (keep) scripted.keep = keep;
+    if (turn !== undefined) scripted.session = turn.choices;
     if (route.group !== NONE && route.targets.length === 0)
       scripted.target = copiesOf(kernel.config)[route.group]!.name;
     else if (isTargeted) scripted.target = kernel.endpointName(asked);

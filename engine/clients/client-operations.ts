@@ -16,6 +16,7 @@ import { isPlainRecord, keyOf } from '../operations/operation-value.js';
 import type { Route } from './script-route.js';
 import type { PlannedRequest, RequestGenerator } from './workload.js';
 import { ReplyVotes } from '../byzantine/reply-votes.js';
+import type { ClientSessions } from './client-sessions.js';
 
 /** Opens and completes operations, and reports them to the history, the workload and the boundaries of parts. */
 export class ClientOperations {
@@ -24,6 +25,7 @@ export class ClientOperations {
     private readonly config: ClientsConfig,
     private readonly pool: ClientPool,
     private readonly workload: RequestGenerator,
+    private readonly sessions: ClientSessions | undefined,
     private readonly seen: ClientHistory,
     private readonly onCompleted: (completion: Completion) => void,
   ) {}
@@ -32,6 +34,7 @@ export class ClientOperations {
   begin(index: ClientIndex, process: number, operation: PlannedRequest, route: Route): OpenOperation {
     const client = this.pool.clients[index]!;
     const args = this.workload.argumentsOf(operation, client.name);
+    if (operation.turn !== undefined) this.sessions!.began(client.name, operation);
     const { groups, runtimes, members } = this.kernel.nodes;
     const group = route.group === NONE ? groups.ofClient(index) : route.group;
     const first = groups.range(group)[0];
@@ -137,6 +140,7 @@ export class ClientOperations {
     const client = this.pool.clients[open.client]!;
     assert(client.open.delete(open.sequence), 'an operation completed twice');
     this.workload.ended(open.operation, client.name, type, open.result);
+    if (open.operation.turn !== undefined) this.sessions!.ended(client.name, outcomeOf(open, type, error));
     if (open.boundaryCall !== null)
       this.kernel.boundaries!.ended(
         open.group,

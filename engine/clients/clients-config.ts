@@ -3,6 +3,7 @@ import type { Plain } from '../protocol/shape.js';
 import type { Distribution } from '../random/distribution.js';
 import type { Micros } from '../time.js';
 import type { LoadShape } from './load-curve.js';
+import type { ClientSession, SessionChoices } from '../sessions/session.js';
 
 /**
  * The action that a client takes after an unsuccessful request: `continue` with the next request, `repeat` the same
@@ -30,6 +31,11 @@ export interface RequestSpec {
    * and `context` the protocol declares in `requests`, or else to `{}`.
    */
   readonly args?: Plain;
+  /**
+   * Sends the request to this node, or to a random one of these nodes, whatever `clients.target` is. After a redirect or
+   * for a retry, the client asks the next node of the list. In a composed system, it may also name a part or a copy.
+   */
+  readonly target?: string | readonly string[];
   /**
    * Saves the result under this name. The client's later requests can use it as `$name`, or one of its fields as
    * `$name.field`.
@@ -101,6 +107,11 @@ export interface ClientsConfig {
   readonly count: number;
   /** The operations from which clients choose at random, by weight. */
   readonly operations: readonly OperationSpec[];
+  /**
+   * The code that each client runs, in place of `operations`. A scenario and its plans are plain data, so they have
+   * `true` here, and `Scenario.session` has the function.
+   */
+  readonly session?: ClientSession | true;
   /** Number of keys, named `x`, `y`, `z`, then `k4`, `k5`, … Default 1. */
   readonly keys?: number;
   /** Zipf exponent from 0 to 10: key n is requested 1/n^skew as often as the first key. Default 0 (uniform). */
@@ -184,6 +195,11 @@ export interface ScriptedOperation {
   readonly args?: Plain;
   /** Saves the result under this name, as in `RequestSpec.keep`. */
   readonly keep?: string;
+  /**
+   * Lets the client's session make the request with these choices, in place of `args`. The entry waits for the session's
+   * sleeps, and is skipped if the session would send another request.
+   */
+  readonly session?: SessionChoices;
   /**
    * Sends the request to this node, overriding the target policy. With a list, each attempt goes to the next node, and
    * any further attempts go to the last one. In a composed system, it may also name a part or one of its copies.

@@ -6,6 +6,7 @@ import type { Micros } from '../time.js';
 import type { Route } from './script-route.js';
 import type { PlannedRequest } from './workload.js';
 import type { ReplyVotes } from '../byzantine/reply-votes.js';
+import type { SessionChoices } from '../sessions/session.js';
 
 /** An operation that has been invoked and has not completed. */
 export interface OpenOperation {
@@ -54,10 +55,20 @@ export interface Completion {
   readonly event: EventId;
 }
 
+/** An entry of the script that is due, and waits for its client. */
+export interface QueuedEntry {
+  readonly operation: PlannedRequest;
+  readonly route: Route;
+  /** The choices with which the client's session makes the request, in place of the arguments of `operation`. */
+  readonly session: SessionChoices | undefined;
+  /** Called when the entry is sent or skipped. A manual request has no such function. */
+  readonly onSent: (() => void) | undefined;
+}
+
 /** A client's state, including its open operations and the last known leader. */
 export interface Client {
   readonly name: string;
-  readonly queue: { operation: PlannedRequest; route: Route; onSent?: (() => void) | undefined }[];
+  readonly queue: QueuedEntry[];
   process: number;
   sequence: number;
   leader: number;

@@ -7,8 +7,7 @@ import type { ClientPool } from './client-pool.js';
 import type { ClientRequests } from './client-requests.js';
 import { isServed } from '../operations/is-served.js';
 import type { Completion } from './open-operation.js';
-import { BY_POLICY } from './script-route.js';
-import type { RequestGenerator } from './workload.js';
+import type { RequestSource } from './workload.js';
 
 const PAUSE_MIN: Micros = 50 * US_PER_MS;
 /** After a failure, a client pauses for this fraction of the time so far, and for all of that time beyond a minute. */
@@ -32,7 +31,7 @@ export class RecoveryClients {
   constructor(
     private readonly kernel: Kernel,
     private readonly pool: ClientPool,
-    private readonly workload: RequestGenerator,
+    private readonly workload: RequestSource,
     private readonly requests: ClientRequests,
     private readonly wantedKeys: () => readonly string[],
   ) {
@@ -72,11 +71,13 @@ export class RecoveryClients {
     const { pool, planned } = this;
     if (!this.isOn || planned.has(index) || index >= pool.phase.count) return;
     planned.add(index);
-    pool.later(this.kernel.now + PAUSE_MIN + pause, 0, CALL.clientAsks, index, (event) => {
+    const client = pool.clients[index]!;
+    const wakeTime = this.workload.wakeTime?.(client.name, pool.phase, () => this.nextKey()) ?? 0;
+    pool.later(Math.max(wakeTime, this.kernel.now + PAUSE_MIN + pause), 0, CALL.clientAsks, index, (event) => {
       planned.delete(index);
-      const { name, process, open } = pool.clients[index]!;
-      const next = this.isOn && open.size === 0 ? this.workload.next(name, pool.phase, this.nextKey()) : null;
-      if (next !== null) this.requests.invoke(index, process, next, BY_POLICY, event);
+      const { name, process, open } = client;
+      const next = this.isOn && open.size === 0 ? this.workload.next(name, pool.phase, () => this.nextKey()) : null;
+      if (next !== null) this.requests.invoke(index, process, next, this.requests.routeFor(client, next), event);
     });
   }
 }

@@ -7,6 +7,7 @@ interface RequestTemplate {
   readonly request: string;
   readonly args: Plain;
   readonly keep: string | undefined;
+  readonly target: NextRequest['target'];
   readonly pause: Sampler | undefined;
   readonly ifFailed: NextRequest['ifFailed'];
   readonly ifUnknown: NextRequest['ifUnknown'];
@@ -34,14 +35,17 @@ export interface Round {
 /** @param defaultArgs returns the default arguments for a request */
 export function compileOperation(operation: OperationSpec, defaultArgs: (request: string) => Plain): OperationTemplate {
   const { weight = 1, times = Infinity, by } = operation;
-  const requests = requestsOf([operation]).map(({ request, args, keep, think, ifFailed, ifUnknown }: NextRequest) => ({
-    request,
-    args: args ?? defaultArgs(request),
-    keep,
-    pause: think && compileDistribution(think),
-    ifFailed,
-    ifUnknown,
-  }));
+  const requests = requestsOf([operation]).map(
+    ({ request, args, keep, target, think, ifFailed, ifUnknown }: NextRequest) => ({
+      request,
+      args: args ?? defaultArgs(request),
+      keep,
+      target,
+      pause: think && compileDistribution(think),
+      ifFailed,
+      ifUnknown,
+    }),
+  );
   return { requests, weight, times, by };
 }
 

@@ -1,10 +1,10 @@
 import { toInteger, type Choices } from '../random/choices.js';
 import type { Sampler } from '../random/distribution.js';
-import type { ClientsConfig, ScriptedOperation } from './clients-config.js';
+import type { ClientsConfig, ScriptedOperation, RequestSpec } from './clients-config.js';
 import { UsageError } from '../../base/errors.js';
 import type { NodeTable } from '../nodes/nodes.js';
 import type { AnyProtocol } from '../protocol/protocol.js';
-import type { Plain } from '../protocol/shape.js';
+import type { Plain, NodeId } from '../protocol/shape.js';
 import { kindsOf, type ArgumentKinds } from '../protocol/request-kinds.js';
 import type { ClientPhase } from './client-phase.js';
 import { KeptResults } from './kept-results.js';
@@ -12,6 +12,8 @@ import { keyOf } from '../operations/operation-value.js';
 import { ZipfKeys } from './popular-keys.js';
 import { compileOperation, isSingleRequest, Rounds, type OperationTemplate, type Round } from './rounds.js';
 import { filledIn, mentions, ONE_OF, variablesOf, withChoices } from '../operations/template.js';
+import type { SessionTurn } from '../sessions/session-runner.js';
+import type { Micros } from '../time.js';
 
 /** A request that a client is about to issue. */
 export interface PlannedRequest {
@@ -21,8 +23,27 @@ export interface PlannedRequest {
   readonly keep: string | undefined;
   /** Set if the request is part of a multi-request operation. */
   readonly round: Round | undefined;
+  /** The nodes that the workload allows for the request, as in `RequestSpec.target`. */
+  readonly target?: RequestSpec['target'];
+  /** Set if a session has made the request. Its arguments are then final, whatever strings they contain. */
+  readonly turn?: SessionTurn;
+  /** Set if an entry of the script has given that session its choices. */
+  readonly isScripted?: true;
   /** Set for a final read, which is not part of the workload. */
   readonly isFinal?: true;
+}
+
+/** Returns a key that replaces the random one, if it is one of the client's keys. */
+export type WantedKey = () => string | undefined;
+
+/** Decides which request each client sends next. It is either the workload's `operations` or its session. */
+export interface RequestSource {
+  /** Returns the client's next request, or null if it has none. */
+  next(client: string, phase: ClientPhase, wantedKey?: WantedKey): PlannedRequest | null;
+  /** Returns the think time before that request, if it is not the usual one. */
+  pause(client: string): Sampler | undefined;
+  /** Returns the time until which the client sleeps before that request, in place of thinking. */
+  wakeTime?(client: string, phase: ClientPhase, wantedKey?: WantedKey): Micros | undefined;
 }
 
 const FIRST_KEYS = ['x', 'y', 'z'];
@@ -66,7 +87,7 @@ export function usualArguments(request: string, kinds: ArgumentKinds | undefined
  * Generates client operations. Every written value is unique within the run, so the history shows which write each read
  * returned.
  */
-export class RequestGenerator {
+export class RequestGenerator implements RequestSource {
   private readonly courses: readonly OperationTemplate[];
   private readonly rounds = new Rounds();
   private readonly kept: KeptResults;
@@ -112,18 +133,15 @@ export class RequestGenerator {
     this.kept = new KeptResults(new Set(allRequests.flatMap(({ keep }) => keep ?? [])));
   }
 
-  /**
-   * Returns the client's next operation, or null if the client may choose none, because of `times` or `by`.
-   * @param wantedKey replaces the random key, if it is one of this client's keys
-   */
-  next(client: string, { keys, weights }: ClientPhase, wantedKey?: string): PlannedRequest | null {
+  /** A client may have no operation left, because of `times` or `by`. */
+  next(client: string, { keys, weights }: ClientPhase, wantedKey?: WantedKey): PlannedRequest | null {
+    const wanted = wantedKey?.();
     const current = this.rounds.of(client);
     if (current !== undefined) return this.request(current.course, current.at, client, current.key, current);
     const left = this.rounds.left(client, this.courses);
     if (left.length === 0) return null;
     const course = this.choose(left, client, weights);
-    const drawn = this.keyOf(client, this.whichKey(this.draw('workload.key', client), keys));
-    const key = wantedKey !== undefined && this.hasKey(client, wantedKey, keys) ? wantedKey : drawn;
+    const key = this.keyOf(client, this.drawKey(client, keys, wanted));
     return this.request(
       course,
       0,
@@ -133,16 +151,35 @@ export class RequestGenerator {
     );
   }
 
-  private hasKey(client: string, key: string, keys: number): boolean {
-    const numbered = Number.parseInt(key.slice(1), 10) - 1;
-    return [...FIRST_KEYS.keys(), numbered].some((index) => index < keys && this.keyOf(client, index) === key);
+  /** Returns the index of a random key, or that of `wantedKey` if it is one of this client's keys. */
+  drawKey(client: string, keys: number, wantedKey: string | undefined): number {
+    const drawn = this.whichKey(this.draw('workload.key', client), keys);
+    if (wantedKey === undefined) return drawn;
+    const numbered = Number.parseInt(wantedKey.slice(1), 10) - 1;
+    const isWanted = (index: number): boolean => index < keys && this.keyOf(client, index) === wantedKey;
+    return [...FIRST_KEYS.keys(), numbered].find(isWanted) ?? drawn;
+  }
+
+  /** Returns the next value of `$unique`. */
+  unique(): number {
+    return ++this.uniques;
+  }
+
+  /** Keeps `unique` from returning a value. */
+  reserveUnique(value: number): void {
+    this.uniques = Math.max(this.uniques, value);
+  }
+
+  /** Returns the nodes of a client's group. */
+  nodesOf(client: string): NodeId[] {
+    const { ids, groups } = this.nodes;
+    return ids.slice(...groups.range(this.groupOf(client)));
   }
 
   private whichKey(u: number, keys: number): number {
     return this.popular === null ? toInteger(u, 0, keys - 1) : this.popular.at(u) % keys;
   }
 
-  /** Returns the think time before the client's next request, if that request overrides the default. */
   pause(client: string): Sampler | undefined {
     const round = this.rounds.of(client);
     return round?.course.requests[round.at]!.pause;
@@ -168,7 +205,8 @@ export class RequestGenerator {
   }
 
   /** Returns the arguments of an operation that is being issued, with the client's saved results filled in. */
-  argumentsOf({ args, keep }: PlannedRequest, client: string): Plain {
+  argumentsOf({ args, keep, turn }: PlannedRequest, client: string): Plain {
+    if (turn !== undefined) return args;
     const filled = this.kept.fillIn(args, client);
     if (keep !== undefined) this.kept.forget(client, keep);
     return filled;
@@ -206,8 +244,8 @@ export class RequestGenerator {
     key: string,
     round: Round | undefined,
   ): PlannedRequest {
-    const { request, args, keep } = course.requests[at]!;
-    return { request, args: this.fill(args, client, key), keep, round };
+    const { request, args, keep, target } = course.requests[at]!;
+    return { request, args: this.fill(args, client, key), keep, round, target };
   }
 
   /** Fills in the `$` variables of a template, except for references to saved results. */
@@ -237,7 +275,7 @@ export class RequestGenerator {
       case '$key':
         return key;
       case '$unique':
-        return ++this.uniques;
+        return this.unique();
       case '$seen':
         return this.seen?.get(this.isKeyless ? client : `${client} ${key}`) ?? null;
       case '$context':
@@ -262,7 +300,7 @@ export class RequestGenerator {
    * Returns a key's name. If there are several groups of nodes, the name includes the group (as in `x@n4`), because
    * each group is an independent system.
    */
-  private keyOf(client: string, index: number): string {
+  keyOf(client: string, index: number): string {
     const { ids, groups } = this.nodes;
     const name = keyName(index);
     return groups.clientGroups === 1 ? name : `${name}@${ids[groups.range(this.groupOf(client))[0]]!}`;

@@ -1,6 +1,7 @@
 import { isFaultKind, kindOf, type Action } from '../faults/fault.js';
 import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
+import type { SessionChoices } from '../sessions/session.js';
 
 /**
  * A manual action on a paused run. A message is identified by its link, type and ordinal: `n2>n4 Vote#1` is the first
@@ -18,6 +19,8 @@ export type HandAction =
       readonly client: string;
       readonly request: string;
       readonly args?: Plain;
+      /** As in `ScriptedOperation`, but the session's sleeps take no time. */
+      readonly session?: SessionChoices;
       readonly target?: string;
     }
   /** The client sends its open request again, to `target`. */

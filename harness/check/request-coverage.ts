@@ -4,6 +4,7 @@ import { requestsOf } from '../../engine/operations/requests-of.js';
 import type { History, HistoryEvent } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Scenario } from '../schema/scenario.js';
+import { hasWorkload } from '../../engine/operations/has-workload.js';
 
 const PREFIX = 'request ';
 /** A request is considered broken, rather than unlucky, once this many operations have ended without a success. */
@@ -26,7 +27,8 @@ export function requestCoverage(scenario: Scenario, history: History): RequestCo
   if (isScripted(scenario) && script.length === 0) return [];
   if (clients === undefined || isScripted(scenario) || nodeKindOf(protocol).hasUserHandlers)
     return anyRequestCoverage(scenario, history);
-  const requests = requestsOf(clients.operations).map(({ request }) => request);
+  const listed = requestsOf(clients.operations).map(({ request }) => request);
+  const requests = clients.session === undefined ? listed : history.map(({ f }) => f);
   const servesAny = history.some(isServed);
   return [...new Set(requests)].flatMap((request): RequestCoverage[] => {
     const check = requestCheck(request);
@@ -52,7 +54,7 @@ function anyRequestCoverage(scenario: Scenario, history: History): RequestCovera
 }
 
 function isScripted({ clients }: Scenario): boolean {
-  return (clients?.operations.length ?? 0) === 0;
+  return !hasWorkload(clients);
 }
 
 /** A script may interrupt its only request with a fault, to test the invariants of a protocol. */

@@ -101,7 +101,9 @@ export class LivenessJudge {
   /** True if the probes have tried each operation in vain. A service may stop entirely after it has met `progress`. */
   private get servesNothing(): boolean {
     const { served, failed } = this.later;
-    const repeated = this.run.scenario.clients?.operations.filter(({ times }) => times === undefined) ?? [];
+    const { clients } = this.run.scenario;
+    if (clients?.session !== undefined) return served.size === 0 && failed.size > 0;
+    const repeated = clients?.operations.filter(({ times }) => times === undefined) ?? [];
     return served.size === 0 && repeated.every(({ request }) => failed.has(request));
   }
 

@@ -1,4 +1,3 @@
-import { requestsOf } from '../../engine/operations/requests-of.js';
 import type { HistoryEvent, ObservedEvent } from '../../engine/index.js';
 import type { LaggingReplica } from '../../engine/nodes/replica-positions.js';
 import type { Scenario } from '../schema/scenario.js';
@@ -7,6 +6,7 @@ import { keyTextsOf } from './key-texts.js';
 import type { ServiceLog } from './service-log.js';
 import type { ServiceRecord } from './service-record.js';
 import type { UnservedSubject } from './unserved-subject.js';
+import { isWorkloadRequest } from './is-workload-request.js';
 
 /** A subject that has recovered is in doubt again after this many failures in a row. */
 const RELAPSE_FAILURES = 3;
@@ -25,11 +25,10 @@ export interface RequestSubject {
  * is probably unique.
  */
 export function requestSubjectsOf(scenario: Scenario, log: ServiceLog): RequestSubject[] {
-  const requests = new Set(requestsOf(scenario.clients?.operations).map(({ request }) => request));
   const subjects = [...log.kinds].flatMap(([request, ofKind]) => {
     const keys = Array.from(log.keysOf(request), ([key, record]) => ({ request, key, record }));
     const reused = keys.filter(({ record }) => record.operations.length > 1);
-    return requests.has(request) ? [{ request, record: ofKind }, ...reused] : [];
+    return isWorkloadRequest(scenario, request) ? [{ request, record: ofKind }, ...reused] : [];
   });
   return subjects.filter(({ request, record }) => !endsExempt(scenario, request, record));
 }

@@ -1,5 +1,4 @@
 import { isServed } from '../../engine/operations/is-served.js';
-import { requestsOf } from '../../engine/operations/requests-of.js';
 import type { HistoryEvent, Micros, RunResult } from '../../engine/index.js';
 import type { JudgedRun } from '../check/scenario-run.js';
 import { oneLine, roughly } from '../wording/warning-text.js';
@@ -10,6 +9,8 @@ import { FAILURES_MIN, isRefusal } from './service-record.js';
 import { causeOfStall, type Stall } from './stalls.js';
 import { concerns, MISSING_PROBES_MAX } from './subjects.js';
 import type { Answer, Moment, SubjectResult, UnservedSubject } from './unserved-subject.js';
+import { isWorkloadRequest } from './is-workload-request.js';
+import { hasWorkload } from '../../engine/operations/has-workload.js';
 
 /** A kind of request, a kind with one key or, if the stall names neither, the whole service. */
 export class UnservedRequest implements UnservedSubject {
@@ -30,11 +31,12 @@ export class UnservedRequest implements UnservedSubject {
     private servedAt?: Micros,
   ) {
     const { part, request, key } = stall;
-    const workload = requestsOf(run.scenario.clients?.operations);
+    const isRepeated =
+      request === undefined ? hasWorkload(run.scenario.clients) : isWorkloadRequest(run.scenario, request);
     this.cause = causeOfStall(stall);
     this.request = request;
     this.key = key;
-    this.isProbed = part === undefined && workload.some((sent) => request === undefined || sent.request === request);
+    this.isProbed = part === undefined && isRepeated;
     this.isEvident = run.stalls.includes(stall);
   }
 

@@ -1,4 +1,3 @@
-import { requestsOf } from '../../engine/operations/requests-of.js';
 import { FAULT_KIND_NAMES, kindOf } from '../../engine/faults/fault.js';
 import type { AnyProtocol, FaultFamily } from '../../engine/index.js';
 import { declaredRequests } from '../../engine/membership/membership-config.js';
@@ -18,6 +17,7 @@ import { reachSets, type ReachSets } from './reach.js';
 import { TRANSACTION_PATTERNS } from './transaction-patterns.js';
 import { requestsWithUniqueValues, retriedOverwrites } from './workload-facts.js';
 import { addsFaults } from '../swarm/adds-faults.js';
+import { workloadRequests } from '../../engine/operations/workload-requests.js';
 
 /**
  * Returns everything that runs of a scenario could try. Faults count if the protocol's fault model allows them, even
@@ -27,7 +27,7 @@ import { addsFaults } from '../swarm/adds-faults.js';
  */
 export function possibleReach(scenario: Scenario, offered: Iterable<string> = []): ReachSets {
   const { protocol, clients, script = [], swarm } = scenario;
-  const workload = requestsOf(clients?.operations);
+  const workload = workloadRequests(scenario);
   const requests = [...workload, ...script, ...(swarm?.requests ?? [])].map(({ request }) => request);
   const declared = [...Object.keys(entryProtocol(scenario, protocol).onRequest), ...offered];
   const ofOthers = [clients?.setup, ...declaredRequests(scenario.membership)];

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { clientName } from './fault-schema.js';
+import { clientName, sessionChoices } from './fault-schema.js';
 import { load, warmUp } from './load-schema.js';
 import { count, distribution, duration, name, plain, selector } from '../fields/schema-parts.js';
 
@@ -14,10 +14,15 @@ const keep = z
   .optional()
   .describe('Saves the result under this name. Later arguments can refer to it as $name or $name.field');
 
+const nodeOrList = z.union([name, z.array(name).min(1)]).optional();
+
 /** The fields of a client request. */
 const request = {
   request: name.describe('The name of a request that the protocol handles'),
   args: plain.optional(),
+  target: nodeOrList.describe(
+    'The node, part or copy to send the request to, or a list of nodes to choose from. Default: clients.target',
+  ),
   keep,
   ifFailed: afterRequest
     .optional()
@@ -60,6 +65,10 @@ export const clients = z.strictObject({
       }),
     )
     .describe('The operations that clients choose from at random'),
+  session: z
+    .literal(true, 'expected a generator function, which only a scenario in TypeScript or JavaScript can have')
+    .optional()
+    .describe("In the plan of a repro: the clients run the scenario's session, in place of operations"),
   keys,
   skew: z
     .number()
@@ -130,10 +139,8 @@ export const scripted = z.strictObject({
   request: name.describe('The name of a request that the protocol handles'),
   args: plain.optional(),
   keep,
-  target: z
-    .union([name, z.array(name).min(1)])
-    .optional()
-    .describe(
-      'The node, part or copy to send the request to, or a list of nodes to try in order. Default: clients.target',
-    ),
+  session: sessionChoices,
+  target: nodeOrList.describe(
+    'The node, part or copy to send the request to, or a list of nodes to try in order. Default: clients.target',
+  ),
 });

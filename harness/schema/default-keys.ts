@@ -63,7 +63,8 @@ function sentRequests(data: ScenarioData, protocol: AnyProtocol): Sent[] {
   const workload = (data.clients?.operations ?? []).flatMap((first, i) =>
     requestsOf([first]).map((asked, position) => generated(asked, requestPath(['clients', 'operations', i], position))),
   );
-  const script = (data.script ?? []).map((asked, i) => {
+  const script = (data.script ?? []).flatMap((asked, i) => {
+    if (asked.session !== undefined) return [];
     // A scripted request has default arguments only if the protocol declares them.
     const kinds = kindsOf(protocol, asked.request);
     const args = asked.args ?? (kinds === undefined ? {} : usualArguments(asked.request, kinds));

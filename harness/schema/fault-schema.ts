@@ -17,6 +17,11 @@ import {
 
 export const clientName = z.string().regex(/^c[1-9]\d*$/, 'expected a client name such as c1 or c2');
 
+export const sessionChoices = z
+  .record(z.string(), z.array(z.number()))
+  .optional()
+  .describe("Lets the client's session make the request, in place of args. It lists the session's choices by label");
+
 const shape: z.ZodType<PartitionShape> = z.union([
   z.strictObject({ groups: z.array(selector).describe('The groups of nodes that can still communicate internally') }),
   z.strictObject({ from: selector, to: selector }),
@@ -180,6 +185,7 @@ export const intervention = z
       client: clientName.describe('The client that sends the request'),
       request: name.describe('The name of the request'),
       args: plain.optional(),
+      session: sessionChoices,
       target: name.optional().describe('The node that receives the request'),
       ...placed,
     }),

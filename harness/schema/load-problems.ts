@@ -4,6 +4,7 @@ import { formatDuration } from '../../engine/time.js';
 import { unknownName } from '../fields/unknown-name.js';
 import type { Problem } from '../fields/problems.js';
 import type { ScenarioData } from './schema.js';
+import { hasWorkload } from '../../engine/operations/has-workload.js';
 
 export const SERIES_PATH = ['clients', 'load', 'series'] as const;
 
@@ -23,10 +24,11 @@ export function loadProblems({ clients, parts = {}, until }: ScenarioData, proto
   return [...ofParts, ...warmUpProblems(clients, until), ...shapeProblems(clients)];
 }
 
-function warmUpProblems({ warmUp, start = 0, operations }: ClientsConfig, until: number): Problem[] {
+function warmUpProblems(clients: ClientsConfig, until: number): Problem[] {
+  const { warmUp, start = 0 } = clients;
   if (warmUp === undefined) return [];
   const path = ['clients', 'warmUp'];
-  if (operations.length === 0) return [{ path, message: 'a warm-up precedes clients.operations, but there are none' }];
+  if (!hasWorkload(clients)) return [{ path, message: 'a warm-up precedes clients.operations, but there are none' }];
   if (start > 0 && start < until) return [];
   const expected = `expected a time after 0 and before the end of the run, got ${formatDuration(start)}`;
   return [{ path, message: `the warm-up lasts until clients.start; ${expected}` }];

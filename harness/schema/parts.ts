@@ -9,6 +9,7 @@ import { optionProblems } from './option-problems.js';
 import type { Problem } from '../fields/problems.js';
 import { NODES_MAX } from '../fields/schema-parts.js';
 import type { PartData, ScenarioData } from './schema.js';
+import { hasWorkload } from '../../engine/operations/has-workload.js';
 
 type Configs = Readonly<Record<string, PartConfig>>;
 
@@ -234,7 +235,7 @@ export function entryProblems(
   const known = system.parts.map(({ name }) => name);
   if (clients?.to !== undefined && !known.includes(clients.to))
     return unknownName(clients.to, path, { what: 'part', owner: 'the scenario', known });
-  if (clients === undefined || clients.operations.length === 0) return [];
+  if (clients === undefined || !hasWorkload(clients)) return [];
   const candidates = unusedParts(system.parts).map(({ name }) => name);
   if (clients.to === undefined && candidates.length !== 1) {
     const choices = (candidates.length === 0 ? known : candidates).join(', ');

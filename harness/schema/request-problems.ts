@@ -7,6 +7,8 @@ import { entryProtocol } from './parts.js';
 import type { Path, Problem } from '../fields/problems.js';
 import { argumentProblems, requestPath, type Asked } from './request-arguments.js';
 import type { ScenarioData } from './schema.js';
+import { targetProblem } from '../../engine/sessions/request-problem.js';
+import { partNamed } from '../../engine/layout/parts-of.js';
 
 /** A request whose result can be saved under a name for use in later requests. */
 interface RequestWithKeep extends Asked {
@@ -14,10 +16,8 @@ interface RequestWithKeep extends Asked {
 }
 
 /** Validates the requests in a scenario's `clients`, `script`, `swarm`, `finalReads` and `allowStuck`. */
-export function requestProblems(
-  { clients, script, swarm, finalReads, allowStuck = [] }: ScenarioData,
-  protocol: AnyProtocol,
-): Problem[] {
+export function requestProblems(data: ScenarioData, protocol: AnyProtocol): Problem[] {
+  const { clients, script, swarm, finalReads, allowStuck = [] } = data;
   const inRequest = (
     asked: RequestWithKeep,
     path: Path,
@@ -32,14 +32,19 @@ export function requestProblems(
   const operations = (clients?.operations ?? []).flatMap((first, i) => {
     const path = ['clients', 'operations', i];
     const steps = requestsOf([first]);
-    const problems = steps.flatMap((step, at) =>
-      inRequest(step, requestPath(path, at), namesKept(steps.slice(0, at)), entry),
-    );
+    const problems = steps.flatMap((step, at) => {
+      const { target } = step;
+      const message = target && targetProblem({ protocol, nodes: data.nodes }, target);
+      if (message) return { path: [...requestPath(path, at), 'target'], message };
+      const server = (target && partNamed(protocol, [target].flat()[0]!)?.protocol) || entry;
+      return inRequest(step, requestPath(path, at), namesKept(steps.slice(0, at)), server);
+    });
     return [...problems, ...senderProblems(first, path, clients!), ...openLoopProblems(first, path, clients?.rate)];
   });
   const keepers = (script ?? []).filter(({ keep }) => keep !== undefined);
   const scripted = (script ?? []).flatMap((one, i) => {
     const earlier = keepers.filter((other) => other.client === one.client && other !== one && other.at <= one.at);
+    if (one.session !== undefined) return unknownRequest(one.request, ['script', i, 'request'], protocol);
     return inRequest(one, ['script', i], namesKept(earlier));
   });
   const administration = (swarm?.requests ?? []).flatMap((one, i) => inRequest(one, ['swarm', 'requests', i]));

@@ -1,5 +1,13 @@
 import { SELECTOR_UPGRADE_STEP, versionSelectorsIn } from '../stored/readers.js';
-import { plainEquals, UsageError, type AnyProtocol, type NotChecked, type Plain } from '../../engine/index.js';
+import {
+  plainEquals,
+  UsageError,
+  type AnyProtocol,
+  type NotChecked,
+  type Plain,
+  type ClientSession,
+  type Protocol,
+} from '../../engine/index.js';
 import { FAULT_FAMILIES } from '../../engine/protocol/fault-model.js';
 import { nodeNames } from '../../engine/layout/node-names.js';
 import type { AnyModel } from '../../checkers/index.js';
@@ -31,12 +39,16 @@ import { setupProblems, withSetupTime } from './setup-time.js';
 import { selfCheckProblems, withSelfCheck } from './self-check.js';
 import { withGivenState } from './state/expand-state.js';
 import { withCheckFiles, type CodeFiles } from '../history/check-files.js';
+import { sessionProblems, withoutSessionCode } from './session-field.js';
+import { hasWorkload } from '../../engine/operations/has-workload.js';
 
 /** A validated scenario: a protocol, its environment and workload, the faults to inject, and the checks to run. */
 export interface Scenario extends ScenarioData {
   readonly kind: 'scenario';
   readonly protocol: AnyProtocol;
   readonly versions: Readonly<Record<string, AnyProtocol>>;
+  /** The function that was given as `clients.session`. That field is then `true`. */
+  readonly session?: ClientSession;
   /** The file that the scenario was loaded from; undefined for a built-in scenario. */
   readonly file: string | undefined;
   /**
@@ -119,8 +131,18 @@ export interface ScenarioParts {
 
 type Optional<T> = { readonly [Key in keyof T]?: T[Key] | undefined };
 
-/** The argument of `defineScenario`. */
-export type ScenarioDefinition = ScenarioInput & ScenarioParts;
+type ClientsInput = NonNullable<ScenarioInput['clients']>;
+
+/** The argument of `defineScenario`. `P` is the shape of the protocol, which gives a session its types. */
+// oxlint-disable-next-line typescript/no-explicit-any
+export type ScenarioDefinition<P = any> = Omit<ScenarioInput, 'clients'> &
+  ScenarioParts & {
+    readonly protocol: Protocol<P>;
+    clients?:
+      | (Omit<ClientsInput, 'operations' | 'session'> &
+          Partial<Pick<ClientsInput, 'operations'>> & { session?: ClientSession<P> | true | undefined })
+      | undefined;
+  };
 
 /** One part of a `SystemDefinition`. */
 export type PartDefinition = Omit<NonNullable<ScenarioInput['parts']>[string], 'protocol'> & {
@@ -128,7 +150,8 @@ export type PartDefinition = Omit<NonNullable<ScenarioInput['parts']>[string], '
 };
 
 /** The argument of `defineScenario` for a composed system, in which `parts` replaces `protocol` and `nodes`. */
-export type SystemDefinition = Omit<ScenarioDefinition, 'protocol' | 'nodes' | 'parts'> & {
+// oxlint-disable-next-line typescript/no-explicit-any
+export type SystemDefinition<P = any> = Omit<ScenarioDefinition<P>, 'protocol' | 'nodes' | 'parts'> & {
   readonly parts: Readonly<Record<string, PartDefinition>>;
 };
 
@@ -152,8 +175,9 @@ export type SystemDefinition = Omit<ScenarioDefinition, 'protocol' | 'nodes' | '
  * scenario.until; // => 10000000
  * ```
  */
-export function defineScenario(definition: ScenarioDefinition | SystemDefinition): Scenario {
-  const { protocol, versions, file, ...input } = definition as ScenarioDefinition;
+// oxlint-disable-next-line typescript/no-explicit-any
+export function defineScenario<P = any>(definition: ScenarioDefinition<P> | SystemDefinition<P>): Scenario {
+  const { protocol, versions, file, ...input } = definition as ScenarioInput & ScenarioParts;
   if (input.parts === undefined) return makeScenario(input, { protocol, versions, file });
   if (protocol !== undefined)
     throw new ScenarioError(file ?? nameOf(input), [{ path: ['protocol'], message: EITHER_PROTOCOL_OR_PARTS }]);
@@ -221,9 +245,10 @@ export function makeScenario(
 
 function checkedScenario(
   asGiven: ScenarioInput,
-  parts: Pick<Scenario, 'protocol' | 'isBuiltIn'> & Optional<ScenarioParts>,
+  parts: Pick<Scenario, 'protocol' | 'isBuiltIn' | 'session'> & Optional<ScenarioParts>,
 ): Scenario {
-  const { data: input, problems: ofFiles } = withCheckFiles(asGiven, parts.codeFiles);
+  const { input: plain, session } = withoutSessionCode(asGiven, parts.session);
+  const { data: input, problems: ofFiles } = withCheckFiles(plain, parts.codeFiles);
   const selectors = versionSelectorsIn(input).map((path) => ({
     path: path.split('.'),
     message: SELECTOR_UPGRADE_STEP,
@@ -233,7 +258,11 @@ function checkedScenario(
   if ('problems' in parsed) throw new ScenarioError(parts.file ?? nameOf(input), parsed.problems);
   const given = withGivenState(withSelfCheck(withSetupTime(parsed.data as ScenarioData)), parts.protocol);
   const written = given.data;
-  const mistakes = [...given.problems, ...crossProblems(written, parts.protocol, parts.versions ?? {})];
+  const mistakes = [
+    ...given.problems,
+    ...sessionProblems(written, session),
+    ...crossProblems(written, parts.protocol, parts.versions ?? {}),
+  ];
   const { data, problems } =
     mistakes.length > 0 ? { data: written, problems: mistakes } : withAgreeingKeys(written, parts.protocol);
   if (problems.length > 0)
@@ -247,6 +276,7 @@ function checkedScenario(
     kind: 'scenario',
     protocol: parts.protocol,
     versions: parts.versions ?? {},
+    ...(session && { session }),
     file: parts.file,
     ...(parts.isBuiltIn === true && { isBuiltIn: true }),
     input: normalized(input),
@@ -327,8 +357,8 @@ function crossProblems(data: ScenarioData, protocol: AnyProtocol, named: Scenari
 function idleClientProblems({ clients, script = [] }: ScenarioData): Problem[] {
   // Clients that stop at once still serve interventions.
   const sendsRequests = clients !== undefined && clients.count > 0 && clients.stop !== 0;
-  if (!sendsRequests || clients.operations.length > 0 || script.length > 0) return [];
-  const message = 'clients need at least one operation, unless the scenario has a script';
+  if (!sendsRequests || hasWorkload(clients) || script.length > 0) return [];
+  const message = 'clients need at least one operation or a session, unless the scenario has a script';
   return [{ path: ['clients', 'operations'], message }];
 }
 

@@ -3,7 +3,7 @@ import type { Scenario } from '../schema/scenario.js';
 
 /** True if the clients only read and write keys, with the default arguments. Every written value is then unique. */
 export function hasRegisterWorkload({ clients, script = [] }: Scenario): boolean {
-  if (clients === undefined || clients.warmUp !== undefined || script.length > 0) return false;
+  if (clients === undefined || (clients.warmUp ?? clients.session) !== undefined || script.length > 0) return false;
   const requests = requestsOf(clients.operations);
   return requests.every(({ request, args }) => (request === 'read' || request === 'write') && args === undefined);
 }

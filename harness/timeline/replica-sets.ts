@@ -1,10 +1,10 @@
 import { getOrInsert } from '../../base/maps.js';
 import { keyOf } from '../../engine/operations/operation-value.js';
-import { requestsOf } from '../../engine/operations/requests-of.js';
 import { keyName } from '../../engine/clients/workload.js';
 import { UsageError, type NodeId } from '../../engine/index.js';
 import { pow } from '../../engine/random/math.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
+import { workloadRequests } from '../../engine/operations/workload-requests.js';
 
 /** The nodes that store some of the keys of a group. */
 export interface ReplicaSet {
@@ -40,9 +40,9 @@ export class ReplicaSets {
 
   /** Returns the distinct sets, or null if the protocol places keys and the workload does not draw them all from `$key`. */
   ofWorkload(): ReplicaSet[] | null {
-    const { protocol, clients } = this.scenario;
+    const { protocol } = this.scenario;
     if (protocol.faultModel?.replicas === undefined) return this.wholeGroups;
-    const requests = requestsOf(clients?.operations ?? []);
+    const requests = workloadRequests(this.scenario);
     if (requests.some(({ args }) => args !== undefined && keyOf(args) !== '$key')) return null;
     return this.groups.flatMap((_, group) => this.ofGroup(group));
   }

@@ -6,6 +6,7 @@ import { PilotRun, type SkipLimits, type SkipOptions } from './pilot-run.js';
 import { changesOf, startOf } from './plan-changes.js';
 import { TimeScale } from './time-scale.js';
 import { violationInStep } from '../verdict/unrepeated.js';
+import { hasWorkload } from '../../engine/operations/has-workload.js';
 
 /** A scenario whose steady periods have been cut out, for one seed. */
 export interface ShortenedScenario {
@@ -62,10 +63,13 @@ export function skipSteady(scenario: Scenario, options: SkipOptions): ShortenedS
 }
 
 function whyNotSteady({ clients, faults = [], history }: Scenario): string | null {
-  if (clients === undefined || clients.count === 0 || clients.operations.length === 0)
+  if (clients === undefined || clients.count === 0 || !hasWorkload(clients))
     return 'it has no clients that generate operations';
   if (clients.load !== undefined) return 'clients.load changes the load over time';
-  if (clients.operationsMax !== undefined || clients.operations.every(({ times }) => times !== undefined))
+  if (
+    clients.operationsMax !== undefined ||
+    (clients.session === undefined && clients.operations.every(({ times }) => times !== undefined))
+  )
     return 'its clients stop after a number of operations';
   if (history === 'measured') return 'history is "measured", so the service cannot be measured';
   const index = faults.findIndex((fault) => !isTimed(fault));

@@ -11,6 +11,7 @@ import { lateViolation } from './find-warnings.js';
 import type { EndedRun } from './follow-up.js';
 import { MessageLoop } from './message-loop.js';
 import type { Warning } from '../wording/warning.js';
+import { hasWorkload } from '../../engine/operations/has-workload.js';
 
 /** Chains with this many messages are compared with a healthy run. */
 const SUSPICIOUS_MESSAGES = 1_000;
@@ -30,8 +31,8 @@ export function mayChatter({ run, options, aftermath }: EndedRun): boolean {
 }
 
 function haveClientsStopped({ scenario, added, result }: JudgedRun): boolean {
-  const { operations = [], stop = Infinity, operationsMax } = { ...scenario.clients, ...added.clients };
-  if (result.finalPhase !== undefined || operations.length === 0 || stop < result.virtualTime) return true;
+  const { stop = Infinity, operationsMax } = { ...scenario.clients, ...added.clients };
+  if (result.finalPhase !== undefined || !hasWorkload(scenario.clients) || stop < result.virtualTime) return true;
   return operationsMax !== undefined && result.history.filter(({ type }) => type === 'invoke').length >= operationsMax;
 }
 

@@ -10,6 +10,7 @@ import { AwaitedCondition } from './awaited-condition.js';
 import type { Findings } from './find-warnings.js';
 import { NO_PROBES, Outstanding } from './outstanding.js';
 import { SteadyContinuation } from './steady-continuation.js';
+import { hasWorkload } from '../../engine/operations/has-workload.js';
 
 /** A continuation that reaches its limit of work sooner than this cannot tell late from never. */
 const CONCLUSIVE_MIN = seconds(5);
@@ -106,7 +107,6 @@ function continueOnce(
   const atEnd: Continuation = { trouble: aftermath.trouble(), probes: NO_PROBES };
   const outstanding = new Outstanding(run, atEnd.trouble);
   const isSettled = ({ trouble, probes }: Continuation): boolean => outstanding.steer(trouble, probes) === 'end';
-  const hasWorkload = (run.scenario.clients?.operations.length ?? 0) > 0;
   const { isRealTime } = nodeKindOf(run.scenario.protocol);
   const steady = shortcuts && new SteadyContinuation(aftermath, outstanding, shortcuts);
   const steer: Steering = (trouble, probes) => {
@@ -115,7 +115,7 @@ function continueOnce(
     const next = ofJudge === 'end' ? outstanding.steer(trouble, probes) : ofJudge;
     if (next !== 'end') return steady?.poll(trouble, probes) ?? next;
     if (awaited?.isPending(trouble) !== true) return next;
-    return hasWorkload ? 'probe' : 'wait';
+    return hasWorkload(run.scenario.clients) ? 'probe' : 'wait';
   };
   const impossible = isRealTime === true ? { ...atEnd, obstacle: 'the processes are real' } : null;
   const observer: Observer = (event) => judge.options.observer(event) ?? awaited?.observe(event);

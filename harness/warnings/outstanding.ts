@@ -8,6 +8,7 @@ import { beforeFinalReads } from '../description/final-reads.js';
 import type { JudgedRun } from '../check/scenario-run.js';
 import { Excuses, slowestSince } from '../liveness/excuses.js';
 import { FollowerRefusals } from './follower-refusals.js';
+import { hasWorkload } from '../../engine/operations/has-workload.js';
 
 /** A call may be waiting for a later operation, as a long poll does, so this many follow before the clients rest. */
 const WAKING_PROBES = 30;
@@ -47,7 +48,7 @@ export class Outstanding {
     this.excuses = new Excuses(run, trouble);
     this.hasActiveFault = this.excuses.hasActiveFault;
     this.isLossy = this.excuses.isLossy;
-    this.canProbe = (clients?.operations.length ?? 0) > 0;
+    this.canProbe = hasWorkload(clients);
     this.followsLeader = kind.client === undefined && (clients?.target ?? 'leader') === 'leader';
     // Resources that were all created early, as at the start of a program, are not growing in number.
     const halfway = (result.operations.at(-1)?.at ?? beforeFinalReads(result).virtualTime) / 2;

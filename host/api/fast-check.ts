@@ -21,6 +21,9 @@ import { allowedFaults } from '../../harness/swarm/allowed-faults.js';
 import { withoutWorkload } from '../../analysis/diagnosis/shrink/explicit-plan.js';
 import type { OneRun } from './test-support/one-run.js';
 import { firstRequestTime, hasExperiments, recoveryTime, settleTime } from '../../programs/web/self/index.js';
+import { hasWorkload } from '../../engine/operations/has-workload.js';
+import { definedFields } from '../../base/maps.js';
+import { UsageError } from '../../base/errors.js';
 
 type ScriptEntry = NonNullable<ScenarioInput['script']>[number];
 type Fault = NonNullable<ScenarioInput['faults']>[number];
@@ -65,7 +68,8 @@ export function clusters(scenario: Scenario, { min, max }: Bounds = {}): fc.Arbi
   const { faults: _, script, ...world } = input;
   // Every node that the scenario names must exist, including nodes named in the protocol's options.
   if (typeof nodes !== 'number') return fc.constant([...nodes]);
-  if (/"n\d+"/.test(JSON.stringify(hasWorkload(scenario) ? world : { ...world, script }))) return fc.constant(nodes);
+  if (/"n\d+"/.test(JSON.stringify(hasWorkload(scenario.clients) ? world : { ...world, script })))
+    return fc.constant(nodes);
   return fc.integer({ min: min ?? Math.min(SMALL_CLUSTER_SIZE, nodes), max: max ?? nodes });
 }
 
@@ -79,7 +83,13 @@ export function workloads(scenario: Scenario, bounds: Bounds = {}): fc.Arbitrary
   const { clients, until, protocol, input } = scenario;
   const isBurst = hasExperiments(scenario);
   const { min = 0, max = isBurst ? Math.max(min, BURST.operations) : 20 } = bounds;
-  if (!hasWorkload(scenario)) {
+  if (clients?.session !== undefined)
+    throw new UsageError(
+      'session',
+      `cannot generate the requests of ${scenario.name}, because its session makes them`,
+      'use testScenario, or pass runs() an arbitrary for script',
+    );
+  if (!hasWorkload(clients)) {
     const script = input.script ?? [];
     return fc
       .subarray([...script], { minLength: Math.min(min, script.length), maxLength: Math.min(max, script.length) })
@@ -101,7 +111,12 @@ export function workloads(scenario: Scenario, bounds: Bounds = {}): fc.Arbitrary
     .map(({ at, client, kind, key }) =>
       // If several requests of a client have the same time, the client sends them one after another.
       requestsOf([kind]).map(
-        ({ request, args = usualArguments(request, kindsOf(entryProtocol(scenario, protocol), request)), keep }) => {
+        ({
+          request,
+          args = usualArguments(request, kindsOf(entryProtocol(scenario, protocol), request)),
+          keep,
+          target,
+        }) => {
           // In a script, `$key` always expands to the first key, so any other key must be named explicitly.
           const filled = filledIn(args, (variable) => (variable === '$key' && key > 0 ? keyName(key) : variable));
           return {
@@ -109,7 +124,7 @@ export function workloads(scenario: Scenario, bounds: Bounds = {}): fc.Arbitrary
             client: kind.by?.[client % kind.by.length] ?? `c${client}`,
             request,
             args: filled,
-            ...(keep === undefined ? {} : { keep }),
+            ...definedFields({ keep, target }),
           } as ScriptEntry;
         },
       ),
@@ -127,10 +142,6 @@ function keepsWhatItUses(subset: readonly ScriptEntry[], script: readonly Script
       ? Object.values(value).some(usesLost)
       : typeof value === 'string' && value.startsWith('$') && lost.has(value);
   return !subset.some(({ args }) => usesLost(args));
-}
-
-function hasWorkload({ clients }: Scenario): boolean {
-  return clients !== undefined && clients.operations.length > 0;
 }
 
 /**

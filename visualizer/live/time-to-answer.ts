@@ -1,5 +1,6 @@
 import { seconds, type Micros, type TraceEvent } from '../../engine/index.js';
 import { runScenario, type RunOptions, type Scenario } from '../../harness/index.js';
+import { hasWorkload } from '../../engine/operations/has-workload.js';
 
 /** The time after the end of a run in which its answer is sought. */
 const LOOK_AHEAD = seconds(5);
@@ -18,10 +19,10 @@ export function timeToAnswer(scenario: Scenario, options: RunOptions): Micros | 
     { ...options, trace: 'events', evidence: false },
   );
   const hasScriptEnded = options.interventions?.some((action) => action.do === 'end-script') === true;
-  const hasWorkload = !hasScriptEnded && (scenario.clients?.operations.length ?? 0) > 0;
+  const areClientsActive = !hasScriptEnded && hasWorkload(scenario.clients);
   const comesToRest = result.virtualTime < scenario.until + LOOK_AHEAD;
   const topicOf = ({ id, kind, node, name }: TraceEvent): string =>
-    (kind === 'mark' && !comesToRest) || hasWorkload ? `${node} ${kind} ${name}` : String(id);
+    (kind === 'mark' && !comesToRest) || areClientsActive ? `${node} ${kind} ${name}` : String(id);
   const seen = new Set<string>();
   let answeredAt = 0;
   for (const event of result.trace!.events(['fault', 'mark', 'ok', 'fail', 'info'])) {

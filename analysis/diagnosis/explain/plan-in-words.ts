@@ -67,11 +67,11 @@ const VARIABLES = new Map([
   ['$seen', '<the value last seen>'],
 ]);
 
-export function operationInWords({ client, request, args, target, at }: ScriptedOperation): string {
+export function operationInWords({ client, request, args, session, target, at }: ScriptedOperation): string {
   const shown = filledIn(args, (variable) => VARIABLES.get(variable) ?? variable);
   const what = `${request} ${argumentsInWords(shown)}`.trimEnd();
   const asked = target === undefined ? '' : ` to ${[target].flat().join(', then ')}`;
-  return `${client} sends ${what}${asked}, ${timeInWords(at)}`;
+  return `${client}${session === undefined ? '' : "'s session"} sends ${what}${asked}, ${timeInWords(at)}`;
 }
 
 /** Describes a trigger: `the 2nd truncated-log of n1`, `the first delivery of Prepare at n2`. */

@@ -1,7 +1,7 @@
 import { append } from '../../../base/maps.js';
 import type { FinalReads } from '../../../engine/clients/final-reads-config.js';
 import { isPermanentCrash } from '../../../engine/faults/fault.js';
-import { toJson, type Fault, type ScriptedOperation } from '../../../engine/index.js';
+import { toJson, type Fault, type ScriptedOperation, type Plain } from '../../../engine/index.js';
 import { partsOf, protocolOfNode } from '../../../engine/layout/parts-of.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { descriptionOf } from '../../../harness/description/system-description.js';
@@ -23,6 +23,7 @@ import { nonDefaultStreams, recordingInto, type TimedChoices } from './timed-cho
 import { delayedAfterTriggers, withOriginalTriggers, triggeredByFirstEvents } from './event-triggers.js';
 import { experimentsOf } from '../../../harness/check/checks.js';
 import { identityOf } from '../../../engine/layout/twin-names.js';
+import { hasWorkload } from '../../../engine/operations/has-workload.js';
 
 /**
  * Matches the names of protocol options that the shrinker may reduce. Other numeric options are left unchanged, because
@@ -134,7 +135,8 @@ function failsWhenIdle({ scenario, seed, bug, violations }: ScenarioRun, options
   const { clients, properties = [] } = scenario;
   const violated = violations[0]?.property;
   const own = properties.find(({ name, property }) => (name ?? property) === violated);
-  if (bug !== undefined || own?.property !== 'eventually' || !clients?.operations.length) return false;
+  if (bug !== undefined || own?.property !== 'eventually' || clients === undefined || !hasWorkload(clients))
+    return false;
   const idle = { ...scenario, clients: withoutWorkload(clients), script: [], faults: [] };
   return runScenario(idle, { ...options, seed }).violations.some(({ property }) => property === violated);
 }
@@ -189,13 +191,19 @@ function planOf(scenario: Scenario, added: Repro, run: ScenarioRun, needsWorkloa
     clocks,
     disk: merged(scenario.disk, added.disk),
     clients: asking ?? (clients && withoutWorkload(clients)),
-    // `$seen` and `$context` can put a protocol's byte arrays and bigints into arguments.
-    script: script.map((one) => (one.args === undefined ? one : { ...one, args: toJson(one.args) })),
+    script: script.map(asScriptEntry),
     faults: struckFaults.map(asPlanEntry),
     until,
     finalReads: finalReadsIn(run),
   };
   return Object.fromEntries(Object.entries(plan).filter(([, part]) => part !== undefined)) as unknown as RunPlan;
+}
+
+/** The entry of a session keeps only its choices, so that no edit of the plan can give a request that it would not send. */
+function asScriptEntry(operation: ScriptedOperation): ScriptedOperation {
+  const { args, ...rest } = operation;
+  // `$seen` and `$context` can put a protocol's byte arrays and bigints into arguments.
+  return args === undefined || operation.session !== undefined ? rest : { ...operation, args: toJson(args) as Plain };
 }
 
 /**
@@ -224,11 +232,12 @@ function needsFinalReads({ scenario, result, violations: [first] }: ScenarioRun)
 }
 
 /** Removes everything that generates operations, so that the clients only follow a script. */
-export function withoutWorkload<Clients extends { readonly load?: unknown; readonly warmUp?: unknown }>({
+export function withoutWorkload<Clients extends Partial<Record<'load' | 'warmUp' | 'session', unknown>>>({
   load: _,
   warmUp: __,
+  session: ___,
   ...clients
-}: Clients): Omit<Clients, 'load' | 'warmUp'> & { operations: never[] } {
+}: Clients): Omit<Clients, 'load' | 'warmUp' | 'session'> & { operations: never[] } {
   return { ...clients, operations: [] };
 }
 

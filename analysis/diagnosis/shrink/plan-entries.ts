@@ -3,6 +3,7 @@ import type { Fault, Micros, ScriptedOperation } from '../../../engine/index.js'
 import type { RunPlan } from '../../../harness/index.js';
 import type { Repro } from '../repro/repro.js';
 import { edit } from './edit.js';
+import { hasWorkload } from '../../../engine/operations/has-workload.js';
 
 /** An entry in a plan: a fault or an operation. The size of a failure is the number of entries in its plan. */
 export type PlanEntry = Fault | ScriptedOperation;
@@ -60,5 +61,5 @@ export function withOption(plan: RunPlan, name: string, value: number): RunPlan 
  * eliminated by removing operations from the plan.
  */
 export function hasRandomWorkload({ clients }: RunPlan): boolean {
-  return (clients?.operations.length ?? 0) > 0;
+  return hasWorkload(clients);
 }

@@ -132,10 +132,10 @@ function fewerSettings(plan: RunPlan): RunPlan[] {
 }
 
 function fewerClients(plan: RunPlan): RunPlan[] {
-  const { script = [], clients } = plan;
+  const { script = [] } = plan;
   // Keep all clients if they still generate random operations. They do so only when a liveness violation is being
   // shrunk, and in that case fewer clients would mean fewer attempts to make progress.
-  if (clients !== undefined && clients.operations.length > 0) return [];
+  if (hasRandomWorkload(plan)) return [];
   const names = [...new Set(script.map(({ client }) => client))].sort(
     (a, b) => Number(a.slice(1)) - Number(b.slice(1)),
   );

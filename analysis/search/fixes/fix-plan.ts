@@ -5,7 +5,6 @@ import { DETERMINISM } from '../../diagnosis/repro/determinism.js';
 import { originOf } from '../../diagnosis/repro/origin.js';
 import type { Repro, ReproOrigin } from '../../diagnosis/repro/repro.js';
 import { hasRandomWorkload } from '../../diagnosis/shrink/plan-entries.js';
-import { requestsOf } from '../../../engine/operations/requests-of.js';
 import type { HostServices } from '../../../engine/index.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import type { Scenario } from '../../../harness/index.js';
@@ -20,6 +19,7 @@ import { strategyOf } from '../strategies/portfolio.js';
 import { laterSeedCount, type SystemKind } from './fix-budget.js';
 import { freedomOf, type Freedom } from './variation.js';
 import { reportingChecks } from './reporting-checks.js';
+import { workloadRequests } from '../../../engine/operations/workload-requests.js';
 
 /** The facts about a scenario that guide the search for a repro's failure. They are data, so a worker can send them. */
 export interface FixPlan {
@@ -77,8 +77,9 @@ export function fixPlanOf(scenario: Scenario, repro: Repro, host: HostServices):
 export function neededRequests(scenario: Scenario, { plan, interventions = [] }: Repro): string[] {
   const { clients, check } = scenario;
   if (clients === undefined || check?.requireInput === false || runKindOf(scenario) === 'experiments') return [];
-  const workload = requestsOf(clients.operations).map(({ request }) => request);
-  if (plan === undefined || hasRandomWorkload(plan)) return workload;
+  const workload = workloadRequests(scenario).map(({ request }) => request);
+  // Nothing says which requests a session is meant to send.
+  if (plan === undefined || hasRandomWorkload(plan)) return clients.session === undefined ? workload : [];
   const sent = [...(plan.script ?? []), ...interventions.filter((action) => action.do === 'request')];
   return workload.filter((name) => sent.some(({ request }) => request === name));
 }

@@ -21,6 +21,12 @@ type Check = ScenarioInput['check'];
  */
 export async function codeFields(base: Scenario, name: string, check: Check, out: string): Promise<object> {
   const moved = (file: string): string => relativePath(dirname(resolve(out)), resolve(name, '..', file));
+  if (base.session !== undefined)
+    throw new UsageError(
+      'option',
+      `a YAML scenario cannot refer to the session of ${name}`,
+      'use a base with operations',
+    );
   if (isYaml(name)) return fieldsForYaml(base, name, check, moved);
   const field = fieldWithCode(check);
   const isBuiltIn = catalogue.some(({ protocol }) => protocol === base.protocol);

@@ -3,6 +3,7 @@ import { DEFAULT_THINK } from '../../../engine/clients/client-phase.js';
 import { meanOf } from '../../../engine/random/distribution-mean.js';
 import { US_PER_DAY, type Micros } from '../../../engine/time.js';
 import type { Scenario } from '../../../harness/schema/scenario.js';
+import { hasWorkload } from '../../../engine/operations/has-workload.js';
 
 /**
  * The load that a scenario asks for. It comes from the scenario's settings and not from the run, because closed-loop
@@ -32,9 +33,10 @@ export interface ClientLoad {
 }
 
 export function offeredLoadOf({ until, script = [], clients }: Scenario): OfferedLoad {
-  if (clients === undefined || clients.count === 0 || clients.operations.length === 0)
+  if (clients === undefined || clients.count === 0 || !hasWorkload(clients))
     return { until, scripted: script.length, clients: null };
-  const times = clients.operations.reduce((sum, operation) => sum + (operation.times ?? Infinity), 0);
+  const listed = clients.operations.reduce((sum, operation) => sum + (operation.times ?? Infinity), 0);
+  const times = clients.session === undefined ? listed : Infinity;
   return {
     until,
     scripted: script.length,

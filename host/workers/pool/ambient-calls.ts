@@ -1,7 +1,8 @@
-import { ProtocolFault, RUNTIME_ADVICE } from '../../../base/errors.js';
+import { ProtocolFault, RUNTIME_ADVICE, UsageError } from '../../../base/errors.js';
 import { formatFrame, framesOf } from '../../../base/stack-frames.js';
 import { locateFrame } from '../../input/loading/user-sources.js';
 import { PROGRAM_KEYS, SHARED } from './jobs.js';
+import { isSessionRunning } from './own-code-watch.js';
 
 const TIMERS = ['setTimeout', 'setInterval', 'setImmediate'] as const;
 const CLOCK_ADVICE = 'use node.wall() or node.monotonic()';
@@ -12,6 +13,7 @@ const CLOCK_ADVICE = 'use node.wall() or node.monotonic()';
  *
  * A real timer is a violation, because its callback can never run inside the simulation. Reading the clock or
  * `Math.random` gives only a warning: the verdict is true of the run that happened, and the value may only be logged.
+ * A client's session may use none of them, because it must repeat its course whenever it is run again.
  *
  * @param progress the memory in which the engine records which protocol code is running
  * @param warn called at most once for each function
@@ -35,6 +37,7 @@ export function watchAmbientCalls(progress: Int32Array, warn: (text: string) => 
   };
   const warned = new Set<string>();
   const warnOnce = (name: string, advice: string, trap: Trap): void => {
+    refuseInSession(name, trap);
     if (warned.has(name)) return;
     warned.add(name);
     warn(`protocol code calls ${name}${callSite(trap)}, so the same seed may not give the same run; ${advice}`);
@@ -52,7 +55,17 @@ export function watchAmbientCalls(progress: Int32Array, warn: (text: string) => 
 /** The proxy trap that intercepted a call. Stack traces start at its caller. */
 type Trap = (...given: never[]) => unknown;
 
+function refuseInSession(name: string, trap: Trap): void {
+  if (!isSessionRunning()) return;
+  throw new UsageError(
+    'session',
+    `a client's session calls ${name}${callSite(trap)}, so it could not be run again`,
+    name === 'Math.random' ? 'use client.random' : 'a session has no clock; to wait, use yield* client.sleep(…)',
+  );
+}
+
 function rejectTimer(name: string, trap: Trap): never {
+  refuseInSession(name, trap);
   const fault = new ProtocolFault(
     'determinism',
     `${name} is not deterministic, and its callback would never run in the simulation: use node.setTimer; ${RUNTIME_ADVICE}`,

@@ -415,7 +415,7 @@ export const SHARED = {
   hashing: 5,
   /** The number of files that the loader of programs has read. */
   files: 6,
-  /** The number of calls of a user's model or history function. They are no steps of a run. */
+  /** The number of calls of a user's model, history function or session. They are no steps of a run. */
   checkCalls: 7,
   length: 8,
 } as const;

@@ -1,9 +1,17 @@
-import { setOwnCodeHost } from '../../../checkers/models/own-code.js';
+import { setOwnCodeHost } from '../../../base/own-code-host.js';
 import { locateFrame } from '../../input/loading/user-sources.js';
 import { SHARED } from './jobs.js';
+import { SESSION_CODE } from '../../../engine/sessions/session-instance.js';
+
+let running: string | undefined;
+
+/** True while the code of a client's session runs in this thread. */
+export function isSessionRunning(): boolean {
+  return running === SESSION_CODE;
+}
 
 /**
- * Lets the watchdog see the calls of a user's model or history function in this thread, as it sees handlers.
+ * Lets the watchdog see the calls of a user's model, history function or session in this thread, as it sees handlers.
  *
  * @param keyOf returns the value of `SHARED.handler` for the named function
  */
@@ -13,9 +21,13 @@ export function watchOwnCode(progress: Int32Array, keyOf: (name: string) => numb
       const before = progress[SHARED.handler]!;
       progress[SHARED.checkCalls]!++;
       progress[SHARED.handler] = keyOf(name);
+      running = name;
       return before;
     },
-    leave: (before) => void (progress[SHARED.handler] = before),
+    leave(before) {
+      progress[SHARED.handler] = before;
+      running = undefined;
+    },
     locate: locateFrame,
   });
 }

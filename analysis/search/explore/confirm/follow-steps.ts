@@ -192,7 +192,7 @@ class Follower {
 
   /** @returns the name of the message */
   private send(request: StepRequest, target: string): string {
-    const { client, name, args, attempt } = request;
+    const { client, name, args, session, attempt } = request;
     if (attempt > 1) this.act({ do: 'retry', client, target });
     else if (this.letsRunSend(request)) this.reroute(request, target);
     else
@@ -201,7 +201,7 @@ class Follower {
         client,
         target,
         request: name,
-        ...(args !== undefined && { args: toJson(args) as Plain }),
+        ...(session === undefined ? args !== undefined && { args: toJson(args) as Plain } : { session }),
       });
     return this.inFlight(client, target, REQUEST_PREFIX + name).at(-1)!.what;
   }

@@ -251,6 +251,6 @@ export class ClientMoves {
   }
 }
 
-function requestOf({ client, sequence, attempt, name, args }: RequestAttempt): StepRequest {
-  return { client, sequence, attempt, name, args };
+function requestOf({ client, sequence, attempt, name, args, turn }: RequestAttempt): StepRequest {
+  return { client, sequence, attempt, name, args, ...(turn && { session: turn.choices }) };
 }

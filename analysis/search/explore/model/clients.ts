@@ -3,7 +3,7 @@ import { completionOf, valueOf } from '../../../../engine/operations/jepsen-form
 import { isPlainRecord, keyOf } from '../../../../engine/operations/operation-value.js';
 import { formatRef, parseRef } from '../../../../engine/operations/request-ref.js';
 import { keyName } from '../../../../engine/clients/workload.js';
-import type { Plain } from '../../../../engine/index.js';
+import type { Plain, RequestOutcome } from '../../../../engine/index.js';
 import type { ModelViolation } from './monitors/violation.js';
 import type { ClientEvent, Histories, HistoryMonitor } from './monitors/history-monitor.js';
 import type { PausedClient } from './paused-workload.js';
@@ -11,6 +11,9 @@ import { isEmptyMemory, NO_MEMORY, withValue, type ClientMemory } from './client
 import type { Setup } from './setup.js';
 import type { StepMessage, StepRequest } from './step.js';
 import type { ModelRequests } from './workload.js';
+import { NOT_TAKEN, TIMED_OUT } from '../../../../engine/operations/is-served.js';
+import { UNIQUE_LABEL } from '../../../../engine/sessions/session-draw.js';
+import { withOutcome, type SessionTrail, type SessionTurn } from '../../../../engine/sessions/session-runner.js';
 
 /** An attempt of a request that a client can make next. */
 export interface RequestAttempt extends StepRequest {
@@ -20,6 +23,8 @@ export interface RequestAttempt extends StepRequest {
   readonly hint: string | null;
   /** The attempts that a paused run had finished, which do not count towards the bound. */
   readonly earlierAttempts?: number;
+  /** The steps in which the client's session has made the request, if it has. */
+  readonly turn?: SessionTurn;
 }
 
 /** An attempt that is on its way. */
@@ -47,6 +52,8 @@ export interface ModelClient {
   readonly memory: ClientMemory;
   /** The sequence numbers of the requests that have timed out. */
   readonly timedOut: readonly number[];
+  /** The steps of the client's session up to its latest completed request, if there is one. */
+  readonly trail?: SessionTrail;
 }
 
 /** The state of all clients and of their history. It is immutable. */
@@ -86,16 +93,30 @@ export class ModelClients {
   }
 
   /** Returns a client as a paused run has left it. */
-  resumedClient({ name, process, sequence, open, memory }: PausedClient): ModelClient {
+  resumedClient({ name, process, sequence, open, memory, trail }: PausedClient): ModelClient {
     const { open: template, next } = this.workload.positions.get(name)!;
-    const client = { ...this.newClient(name, process), sequence, next, memory: this.relevant(memory) };
+    const client = {
+      ...this.newClient(name, process),
+      sequence,
+      next,
+      memory: this.relevant(memory),
+      ...(trail && { trail }),
+    };
     if (open === undefined) return client;
-    const { attempt, args, waiting: isWaiting, unknownAttempts } = open.state;
+    const { attempt, args, waiting: isWaiting, unknownAttempts, operation } = open.state;
+    const { turn } = operation;
     const request = { client: name, sequence: open.state.sequence, attempt, name: open.request, args, template };
     const earlierAttempts = isWaiting ? attempt - 1 : attempt;
     return {
       ...client,
-      open: { ...request, earlierAttempts, isWaiting, isUncertain: unknownAttempts > 0, hint: open.hint },
+      open: {
+        ...request,
+        ...(turn && { turn }),
+        earlierAttempts,
+        isWaiting,
+        isUncertain: unknownAttempts > 0,
+        hint: open.hint,
+      },
     };
   }
 
@@ -138,7 +159,8 @@ export class ModelClients {
       entry: template === before.entry ? workload.nextEntry(before.name, template) : before.entry,
       memory: keep === undefined ? memory : { ...memory, kept: withValue(memory.kept, keep, null) },
     };
-    const nextUnique = state.nextUnique + workload.arguments.uniquesIn(template);
+    const uniques = attempt.turn?.choices[UNIQUE_LABEL]?.length ?? workload.arguments.uniquesIn(template);
+    const nextUnique = state.nextUnique + uniques;
     return this.record({ ...state, issued: state.issued + 1, nextUnique }, issuer, issuer, { type: 'invoke' });
   }
 
@@ -211,9 +233,9 @@ export class ModelClients {
   private issuers({ clients, issued }: ClientsState): ModelClient[] {
     if (issued >= this.setup.bounds.requests) return [];
     const idle = clients.filter(({ open }) => open === null);
-    const { kinds } = this.workload;
+    const { kinds, hasSession } = this.workload;
     const isDistinct = (client: ModelClient): boolean =>
-      client.entry >= 0 || (kinds.has(client.name) && client.sequence > 0 && this.hasMemory(client));
+      client.entry >= 0 || (kinds.has(client.name) && (hasSession || (client.sequence > 0 && this.hasMemory(client))));
     const alike = idle.filter((client) => kinds.has(client.name) && !isDistinct(client));
     const freshFirst = [
       ...alike.filter(({ sequence }) => sequence === 0),
@@ -226,13 +248,14 @@ export class ModelClients {
 
   /** True if it matters to a client's next request, or to the nodes, that this client has made earlier ones. */
   private hasMemory({ next, memory }: ModelClient): boolean {
+    if (this.workload.hasSession) return true;
     return this.retries || next >= 0 || !isEmptyMemory(memory) || this.workload.arguments.uses('$client');
   }
 
   private firstAttempts({ nextUnique }: ClientsState, issuer: ModelClient): RequestAttempt[] {
-    const { templates, arguments: requestArguments } = this.workload;
-    const { name: client, sequence, memory } = issuer;
-    return this.nextTemplates(issuer).flatMap((template) => {
+    const { templates, arguments: requestArguments, sessions } = this.workload;
+    const { name: client, sequence, memory, trail = null } = issuer;
+    return this.nextTemplates(issuer).flatMap((template): RequestAttempt[] => {
       const first = {
         client,
         sequence: sequence + 1,
@@ -241,6 +264,10 @@ export class ModelClients {
         template,
         hint: null,
       };
+      if (templates[template]!.session !== undefined) {
+        const turns = sessions.turns(templates[template]!, client, trail, nextUnique);
+        return turns.map((turn) => ({ ...first, name: turn.request, args: turn.args, turn }));
+      }
       return requestArguments.of(template, client, nextUnique, memory).map((args) => ({ ...first, args }));
     });
   }
@@ -308,9 +335,20 @@ export class ModelClients {
     const event = { ...outcome, process, f: open!.name, value, args: open!.args };
     const result = this.monitor.record(state.histories, key === undefined ? event : { ...event, key });
     if ('property' in result) return result;
-    const next = withClient({ ...state, ...result }, after);
+    const { turn } = open!;
+    const hasEnded = turn !== undefined && outcome.type !== 'invoke';
+    const trail = hasEnded && { trail: withOutcome(turn.trail, sessionOutcome(outcome)) };
+    const next = withClient({ ...state, ...result }, { ...after, ...trail });
     return { ...next, replies: new Set([...next.replies].filter((reply) => this.awaits(next, reply))) };
   }
+}
+
+function sessionOutcome({ type, reply, error = '' }: Partial<ClientEvent>): RequestOutcome {
+  if (type === 'ok' || reply === false) return { outcome: 'ok', value: reply as Plain };
+  // The engine reports a timeout only if some node may have taken the request.
+  return type === 'info'
+    ? { outcome: 'unknown', reason: error }
+    : { outcome: 'failed', reason: error === TIMED_OUT ? NOT_TAKEN : error };
 }
 
 export function refOf({ client, sequence, attempt }: StepRequest): string {

@@ -9,6 +9,7 @@ import { CALL, PENDING } from '../../../../engine/events/events.js';
 import type { System } from '../../../../engine/system.js';
 import { NO_MEMORY, withValue, type ClientMemory } from './client-memory.js';
 import type { SingleRequest } from './request-templates.js';
+import type { SessionTrail } from '../../../../engine/sessions/session-runner.js';
 
 /** Each key multiplies the requests that a client can choose. */
 const KEYS_MAX = 3;
@@ -25,6 +26,8 @@ export interface PausedClient {
     | { readonly operation: OperationTemplate; readonly key: number; readonly at: number; readonly isOpen: boolean }
     | undefined;
   readonly memory: ClientMemory;
+  /** The steps of the client's session up to its latest request, if it has sent one. */
+  readonly trail: SessionTrail | null;
 }
 
 /** The work that the clients of a paused run have left. */
@@ -76,6 +79,7 @@ function pausedClient(
       isOpen: state?.operation.round === round,
     },
     memory: memoryOf(system, name, accessed),
+    trail: system.clients.sessions?.trailOf(name) ?? null,
   };
 }
 
@@ -101,8 +105,9 @@ function memoryOf({ clients, config }: System, client: string, keys: readonly Pl
 function unsentRequests(simulation: Simulation, running: readonly Client[]): SingleRequest[] {
   const { system, interventions, madeInterventions } = simulation;
   const queued = running.flatMap(({ name, queue }) =>
-    queue.map(({ operation, route }): SingleRequest => ({
+    queue.map(({ operation, route, session }): SingleRequest => ({
       ...requestOf(system, name, operation, route),
+      ...(session && { session }),
       kind: 'queued',
     })),
   );
@@ -143,6 +148,7 @@ function requestOf(
     request,
     args,
     target: route.targets.map((node) => nodes.ids[node]!),
+    isCyclic: route.isCyclic === true,
     ...(keep !== undefined && { keep }),
   };
 }

@@ -128,9 +128,12 @@ export function setUp(
   };
 }
 
-/** Returns the number of the last node that an option or an argument names. Handlers may send messages to it. */
-function lastNamedNode({ nodes, options, clients, script = [] }: SimulationConfig): number {
-  const values = [options ?? {}, ...[...requestsOf(clients?.operations), ...script].map(({ args }) => args)] as Plain;
+/** Returns the number of the last node that an option or a request names, or that a session may name. */
+function lastNamedNode({ nodes, options, clients, script = [], session }: SimulationConfig): number {
+  if (session !== undefined) return nodeNames(nodes).length;
+  const workload = requestsOf(clients?.operations);
+  const requests = [...workload, ...script].map(({ args }) => args);
+  const values = [options ?? {}, requests, workload.map(({ target }) => target)] as Plain;
   return 1 + nodeNames(nodes).findLastIndex((node) => mentions(values, node));
 }
 

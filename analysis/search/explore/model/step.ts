@@ -1,4 +1,4 @@
-import type { Micros, Plain } from '../../../../engine/index.js';
+import type { Micros, Plain, SessionChoices } from '../../../../engine/index.js';
 import type { Move } from '../transition-system.js';
 import type { ModelViolation } from './monitors/violation.js';
 
@@ -37,6 +37,8 @@ export interface StepRequest {
   readonly attempt: number;
   readonly name: string;
   readonly args: Plain;
+  /** The choices with which the client's session makes the request, if it does. */
+  readonly session?: SessionChoices;
 }
 
 /** The event that a step consists of. */

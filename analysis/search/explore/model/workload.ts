@@ -14,8 +14,11 @@ import {
   templatesOfOperation,
   type RequestTemplate,
   type SingleRequest,
+  SESSION_TEMPLATE,
 } from './request-templates.js';
 import type { Setup } from './setup.js';
+import { SessionRequests } from './session-requests.js';
+import type { SessionTurn } from '../../../../engine/sessions/session-runner.js';
 
 /** The indices of the templates at which a client of a paused run stands. */
 interface ClientPosition {
@@ -29,6 +32,7 @@ export class ModelRequests {
   readonly templates: readonly RequestTemplate[];
   readonly arguments: RequestArguments;
   readonly targets: RequestTargets;
+  readonly sessions: SessionRequests;
   /** The names of the clients that issue requests. */
   readonly clients: readonly string[];
   /** The bounds in force. A script may have fewer requests than the bounds allow, and names its own clients. */
@@ -45,10 +49,12 @@ export class ModelRequests {
     this.keys = pausedWorkload?.keys ?? [0];
     const defaults = (name: string): Plain => usualArguments(name, kindsOf(protocol, name));
     const operations = (config.clients?.operations ?? []).map((spec) => compileOperation(spec, defaults));
-    const generated = operations.flatMap((operation) => {
+    this.sessions = new SessionRequests(setup, this.keys);
+    const listed = operations.flatMap((operation) => {
       const hasKey = operation.requests.some(({ args }) => mentions(args, '$key'));
       return (hasKey ? this.keys : [0]).flatMap((key) => templatesOfOperation(operation, key));
     });
+    const generated = config.clients?.session === undefined ? listed : [SESSION_TEMPLATE];
     const script = this.scriptStart();
     this.templates = this.withBegunRequests([...generated, ...script.map((entry) => this.templateOf(entry))]);
     this.arguments = new RequestArguments(setup, this.templates);
@@ -61,6 +67,11 @@ export class ModelRequests {
   /** True if the clients have anything to send, apart from the requests that a paused run has begun. */
   get hasRequests(): boolean {
     return this.limits.requests > 0 && this.templates.length > 0;
+  }
+
+  /** True if code makes some requests. It may treat each client, node and key in its own way. */
+  get hasSession(): boolean {
+    return this.templates.some(({ session }) => session !== undefined);
   }
 
   /** Returns the index of the client's first entry of the script after a template, or -1. */
@@ -76,10 +87,15 @@ export class ModelRequests {
   }
 
   /** True if an attempt may go to this node. If the targets follow roles, that depends on the nodes' states too. */
-  mayReach({ template, client, attempt, hint }: RoutedAttempt, node: string): boolean {
+  mayReach(routed: RoutedAttempt, node: string): boolean {
+    const { template, client, attempt, hint } = routed;
     const { route } = this.templates[template]!;
+    const among = this.among(routed);
+    // An entry of the script can only narrow the targets that its session gives.
+    if (among !== undefined && (route.length === 0 || !route.every((name) => among.includes(name))))
+      return among.includes(node);
     if (route[Math.min(attempt, route.length) - 1] === node) return true;
-    if (!this.isByPolicy({ template, attempt })) return false;
+    if (!this.isByPolicy(routed)) return false;
     return this.targets.of(client).includes(node) || (hint === node && this.targets.followsRedirects);
   }
 
@@ -87,7 +103,9 @@ export class ModelRequests {
    * True if the target policy may choose the node of an attempt. A repro names only the attempts that its own run has
    * made, so a paused run may leave its route after those.
    */
-  isByPolicy({ template, attempt }: Pick<RoutedAttempt, 'template' | 'attempt'>): boolean {
+  isByPolicy(routed: RoutedAttempt): boolean {
+    if (this.among(routed) !== undefined) return false;
+    const { template, attempt } = routed;
     const { route } = this.templates[template]!;
     return route.length === 0 || (this.setup.origin !== null && attempt > route.length);
   }
@@ -96,18 +114,24 @@ export class ModelRequests {
   singlesOut(node: string): boolean {
     const { targets, templates, setup } = this;
     const isPreferred = (nodes: readonly string[]): boolean => nodes.length < setup.nodes.count && nodes.includes(node);
-    if (templates.some(({ args, route }) => mentions(args, node) || route.includes(node))) return true;
+    if (this.hasSession) return true;
+    if (templates.some(({ args, route, among }) => mentions([args, route, among], node))) return true;
     if (templates.every(({ route }) => route.length > 0)) return false;
     return targets.followsRoles || this.clients.some((client) => isPreferred(targets.of(client)));
   }
 
   /** False if no request can have this key. */
   mayAccess(key: unknown): boolean {
+    if (this.hasSession) return true;
     return this.templates.some((template) => {
       const written = keyOf(template.args) as Plain;
       if (written === '$key') return key === keyName(template.key);
       return variablesOf(written).length > 0 || written === key;
     });
+  }
+
+  private among({ template, turn }: RoutedAttempt): readonly string[] | undefined {
+    return turn?.target === undefined ? this.templates[template]!.among : [turn.target].flat();
   }
 
   private templateOf(request: SingleRequest): RequestTemplate {
@@ -143,7 +167,7 @@ export class ModelRequests {
   private chooseClients(generated: readonly RequestTemplate[]): void {
     const { config, bounds, origin } = this.setup;
     const inScenario = workloadClients(config.clients);
-    const areAlike = !this.targets.tiesClients && generated.every(({ by }) => by === undefined);
+    const areAlike = !this.targets.tiesClients && !this.hasSession && generated.every(({ by }) => by === undefined);
     const ofPausedRun = origin === null ? 0 : inScenario;
     const counts = new Map<string, number>();
     for (let i = 0; i < (areAlike ? Math.max(bounds.clients, ofPausedRun) : inScenario); i++) {
@@ -164,6 +188,7 @@ interface RoutedAttempt {
   readonly client: string;
   readonly attempt: number;
   readonly hint: string | null;
+  readonly turn?: SessionTurn;
 }
 
 function choicesAmong(templates: readonly RequestTemplate[], client: string): number[] {

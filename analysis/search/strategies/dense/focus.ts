@@ -47,7 +47,7 @@ export function fastClientLinks(scenario: Scenario): Pick<Added, 'network'> {
 
 /** Leaves one copy of the part, so that all requests reach the copy that has the faults, and may remove nodes too. */
 function smallerPart(scenario: Scenario, part: Part<AnyProtocol>, hasFewerNodes: boolean): Pick<Added, 'parts'> {
-  if (nodeKindOf(scenario.protocol).usesHostNames) return {};
+  if (nodeKindOf(scenario.protocol).usesHostNames || scenario.session !== undefined) return {};
   const { nodes, copies = 1, options = {} } = scenario.parts![part.name]!;
   const mayLoseNodes =
     typeof nodes === 'number' &&

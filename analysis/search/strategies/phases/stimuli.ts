@@ -73,7 +73,7 @@ export class Stimuli {
     const { target: policy = 'leader' } = schedule.stage.scenario.clients ?? {};
     const idle = this.clientIndices.filter((one) => clients.activity(one) === 'idle');
     const drawn = random.pick(idle.length > 0 ? idle : this.clientIndices);
-    const { request, args: template, by } = random.weighted(operations);
+    const { request, args: template, by, target } = random.weighted(operations);
     const client = by === undefined ? `c${drawn + 1}` : random.pick(by);
     const index = Number(client.slice(1)) - 1;
     if (!idle.includes(index)) this.act({ do: 'give-up', client });
@@ -83,6 +83,8 @@ export class Stimuli {
       return variable === '$node' ? random.pick(nodes.ids) : variable;
     });
     this.requestsLeft--;
+    if (target !== undefined)
+      return this.act({ do: 'request', client, request, args, target: random.pick([target].flat()) });
     if (policy !== 'leader' && policy !== 'random') return this.act({ do: 'request', client, request, args });
     for (const node of among.filter((one) => nodes.isUp(one))) {
       const sent = this.act({ do: 'request', client, request, args, target: nodes.ids[node]! });

@@ -28,7 +28,7 @@ export function obstaclesOf({ setup, nodes, parts }: ExploredModel, reached: Rea
 
 /** Returns short phrases for everything that the search sampled or held fixed, apart from its bounds. */
 export function caveatsOf(model: ExploredModel, scenario: Scenario, reached: Reached): string[] {
-  const { setup, nodes, parts, reductions } = model;
+  const { setup, nodes, parts, reductions, workload } = model;
   const { constraint, options = {} } = setup.declared;
   const standby = setup.config.standby ?? [];
   return [
@@ -36,7 +36,7 @@ export function caveatsOf(model: ExploredModel, scenario: Scenario, reached: Rea
       `the scenario's ${setup.size.nodes} nodes are reduced to ${setup.nodes.count}`,
     ...timeCaveats(model),
     ...Array.from(
-      nodes.runner.choiceTree.sampled,
+      [...nodes.runner.choiceTree.sampled, ...workload.sessions.tree.sampled],
       ([label, values]) => `the random choice "${label}" takes only ${values}`,
     ),
     ...diskCaveats(model, scenario),
@@ -141,6 +141,7 @@ function clientCaveats({ setup: { config, nodes }, workload }: ExploredModel): (
     workload.kinds.size > 0 &&
       (config.clients?.keys ?? 1) > keys &&
       `clients use ${keys === 1 ? 'one key' : `${keys} keys`}`,
+    workload.sessions.hasSlept && "a session's sleeps can have any length",
     absent.length > 0 && `the script's requests for ${[...new Set(absent)].join(', ')} go to other nodes`,
   ];
 }

@@ -84,7 +84,7 @@ export function modelCoverageOf(model: ExploredModel, scenario: Scenario, reache
     skipsSafetyCheck:
       (check !== null && check.skipped !== null) || (scenario.properties ?? []).length > timedProperties.length,
     timedProperties,
-    sampled: [...model.nodes.runner.choiceTree.sampled.keys()],
+    sampled: [...model.nodes.runner.choiceTree.sampled.keys(), ...model.workload.sessions.tree.sampled.keys()],
     caveats: caveatsOf(model, scenario, reached),
     obstacles: obstaclesOf(model, reached),
     ...(model.parts.merges.unrepeatable !== undefined && { isUnrepeatable: true }),

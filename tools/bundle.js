@@ -19,7 +19,12 @@ const root = fileURLToPath(new URL('../', import.meta.url));
 const resolve = { extensionAlias: { '.js': ['.ts', '.tsx', '.js'] } };
 
 /** This command takes seconds, so it may as well load its code at once. That keeps the package's files few. */
-const COMMAND_CHUNKS = [{ name: 'grade', test: /[\\/]host[\\/]tasks[\\/]grade[\\/](?!student-process)/ }];
+const COMMAND_CHUNKS = [
+  {
+    name: 'grade',
+    test: /[\\/](host[\\/]tasks[\\/]grade[\\/](?!student-process)|teaching[\\/]grading[\\/]grade-goal)/,
+  },
+];
 
 /** The entry points of the package, the command and the workers: the source file for each path in `dist`. */
 function packageEntries() {

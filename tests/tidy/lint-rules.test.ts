@@ -15,7 +15,7 @@ import { dirname, join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { sourceModules } from '../../bin/build-stamp.js';
-import { INEXACT_MATH } from '../../host/workers/jobs/poison.js';
+import { INEXACT_MATH } from '../../base/poison-globals.js';
 import { folderOrder } from '../../tools/folder-order.js';
 import { extensionEntries, mayImport } from '../../tools/module-imports.js';
 

@@ -100,7 +100,7 @@ export function KeyStepPanels({ keySteps, opensAtCause, onCompare }: KeyStepProp
 }
 
 function Footnote({ isTraced }: Pick<KeySteps, 'isTraced'>): JSX.Element | null {
-  const { explanation } = useRun().model.record;
+  const { explanation, sourceAdvice = 'export the repro and pass it to “splitbrain open”' } = useRun().model.record;
   if (!isTraced)
     return (
       <p class="footnote">
@@ -108,7 +108,7 @@ function Footnote({ isTraced }: Pick<KeySteps, 'isTraced'>): JSX.Element | null 
       </p>
     );
   if (explanation !== undefined) return null;
-  return <p class="footnote">For the source lines, export the repro and pass it to “splitbrain open”.</p>;
+  return <p class="footnote">For the source lines, {sourceAdvice}.</p>;
 }
 
 /** A stall opens on the step that began to block it. Any step with code comes before one without. */

@@ -17,6 +17,8 @@ export type EngineAnswer = {
   readonly number: number;
   /** The stack of the exception that a student's code threw during the call, innermost frame first. */
   readonly stack?: readonly CodePosition[] | undefined;
+  /** True if a loop in that code had to be stopped. */
+  readonly hasLooped?: boolean;
 } & (
   | { readonly value: unknown }
   /** `problem` is a user-facing error message. */
@@ -65,14 +67,18 @@ scope.ownText = (yaml, file, protocols) => {
 };
 let student: StudentCode | undefined;
 scope.ownProtocol = (...code) => (student = new StudentCode(...code));
+/** A check of determinism disables the global. */
+const clock = performance;
+let hasLooped = false;
 let [iterations, began] = [0, Infinity];
 function resetLoopLimits(): void {
-  [iterations, began] = [0, performance.now()];
+  [iterations, began] = [0, clock.now()];
+  hasLooped = false;
 }
 scope.onLoopIteration = (line) => {
   iterations += 1;
-  if (iterations > ITERATIONS_MAX || (iterations % 64 === 0 && performance.now() - began > LOOPS_MS_MAX))
-    throw new Error(`the loop on line ${line} does not terminate`);
+  hasLooped ||= iterations > ITERATIONS_MAX || (iterations % 64 === 0 && clock.now() - began > LOOPS_MS_MAX);
+  if (hasLooped) throw new Error(`the loop on line ${line} does not terminate`);
 };
 scope.onmessage = ({ data }) => void answer(data);
 
@@ -80,9 +86,10 @@ async function answer({ number, method, given }: EngineCall): Promise<void> {
   resetLoopLimits();
   try {
     const engine = engineOf();
-    for (const scenario of student?.load() ?? []) engine.register(scenario);
+    if (student !== undefined) engine.registerAnswer(await student.load(), student.sourceAdvice);
     const call = engine[method] as (...given: readonly unknown[]) => unknown;
-    scope.postMessage({ number, value: await call.apply(engine, given as unknown[]), stack: student?.takeStack() });
+    const value = await call.apply(engine, given as unknown[]);
+    scope.postMessage({ number, value, stack: student?.takeStack(), hasLooped });
   } catch (error) {
     const { message = String(error), hint } = (error ?? {}) as { readonly message?: string; readonly hint?: string };
     scope.postMessage({

@@ -1,11 +1,4 @@
-import {
-  readTrace,
-  UsageError,
-  type PendingLook,
-  type RunPosition,
-  type TraceFile,
-  type Violation,
-} from '../../engine/index.js';
+import { readTrace, UsageError, type PendingLook, type RunPosition, type TraceFile } from '../../engine/index.js';
 import { readRepro, type Repro } from '../../analysis/diagnosis/index.js';
 import { PURPOSE } from '../../harness/run/purpose.js';
 import { catalogueOverview, type CatalogueOverview } from '../../teaching/catalogue/overview.js';
@@ -42,7 +35,12 @@ import { endScript, engineActions, isPossible, leaveScript } from './engine-acti
 import { retimedRepro } from './retimed-repro.js';
 import { timeToAnswer } from './time-to-answer.js';
 import { isIntroductionName } from '../../scenarios/introductions.js';
-import { feedbackOn } from '../../teaching/exercises/crash-blame.js';
+import { withoutCrashes } from '../../teaching/grading/crash-blame.js';
+import type { BrokenRule } from '../../teaching/grading/grade-goal.js';
+import { plainSeed } from '../../analysis/search/fuzz/plain-seed.js';
+import { verifyScenario } from '../../analysis/search/fuzz/verify.js';
+import type { SeedOutcome } from '../../analysis/search/index.js';
+import { withPoisonedBuiltIns } from '../../base/poison-globals.js';
 import type { PairedRun } from './paired-run.js';
 import { keepQueuedRequests } from './queued-requests.js';
 import { reproduceLine } from './reproduce-line.js';
@@ -114,6 +112,8 @@ interface Branch {
  * This class runs in a worker and uses no browser APIs.
  */
 export class LiveEngine {
+  /** See `PageRecord.sourceAdvice`. */
+  private sourceAdvice: string | undefined;
   /** Branches, keyed by repro. */
   private readonly branches = new Map<string, Branch>();
   /** Scenarios loaded from user files. */
@@ -235,6 +235,12 @@ export class LiveEngine {
     this.own.set(scenario.name, scenario);
   }
 
+  /** Registers the goals' scenarios with a student's protocol. */
+  registerAnswer(goals: readonly Scenario[], sourceAdvice: string): void {
+    for (const scenario of goals) this.register(scenario);
+    this.sourceAdvice = sourceAdvice;
+  }
+
   /**
    * Forks a new branch from an existing one. It goes to `wanted` in the branch identified by `parent`, applies the
    * actions in order, and then runs the new branch to completion.
@@ -296,22 +302,40 @@ export class LiveEngine {
     return setupOf(this.readRun(text).scenario);
   }
 
-  /** Returns the verdict of the same run with a different seed. With `evidence`, a violation is explained. */
-  checkSeed(text: string, seed: string, evidence = false): SeedVerdict {
+  /** Returns the verdict of the same run with a different seed. */
+  checkSeed(text: string, seed: string): SeedVerdict {
     const { scenario, repro } = this.readRun(text);
-    const options = { ...runOptionsOf({ ...repro, seed }), evidence };
-    const run = runScenario(scenario, options);
+    const run = runScenario(scenario, { ...runOptionsOf({ ...repro, seed }), evidence: false });
     const { verdict, expected, violations, undecided, warnings } = run;
-    const describe = (violation: Violation): string =>
-      evidence ? feedbackOn(violation, scenario, options) : describeViolation(violation);
-    const says = violations[0] ? describe(violations[0]) : (undecided ?? warnings[0]?.message ?? null);
+    const says = violations[0] ? describeViolation(violations[0]) : (undecided ?? warnings[0]?.message ?? null);
     return { seed, verdict, shown: shownVerdict(traceFooter(run)), expected, says };
+  }
+
+  /** Runs a goal's seed for `GoalRunner`. Returns null if the crashes are to be left out, but the goal has none. */
+  gradedRun(text: string, seed: string, hasCrashes: boolean): SeedOutcome | null {
+    const { scenario } = this.readRun(text);
+    if (hasCrashes) return plainSeed(scenario, seed, {});
+    const others = withoutCrashes(scenario.input.faults);
+    if (others === undefined) return null;
+    const settings = { faults: JSON.stringify(others) };
+    return plainSeed(withSettings(scenario, settings), seed, settings);
+  }
+
+  /** See `GoalRunner.digestOf`. */
+  recordedDigest(text: string, seed: string): string {
+    return runScenario(this.readRun(text).scenario, { seed, executionMode: 'recorded' }).result.digest;
+  }
+
+  /** See `GoalRunner.brokenRule`. */
+  brokenRule(text: string, seed: string): BrokenRule | null {
+    const [finding] = verifyScenario(this.readRun(text).scenario, seed, withPoisonedBuiltIns).findings;
+    return finding === undefined ? null : { property: finding.property, message: finding.message };
   }
 
   /** Returns the repro of a seed's run, shrunk if possible. */
   async shrunk(text: string, seed: string): Promise<string> {
     const { scenario, repro } = this.readRun(text);
-    return reproText((await shrunkFailure(scenario, seed, this.beforeRun)) ?? { ...repro, seed });
+    return reproText((await shrunkFailure(scenario, seed, this.beforeRun, repro.settings)) ?? { ...repro, seed });
   }
 
   /** Returns the key steps of a failing run. The engine is minified, so they have no source lines. */
@@ -422,6 +446,7 @@ export class LiveEngine {
       ...recordNarration(checked),
       ...parts,
       ...reproduceLine(checked, settings),
+      ...(this.sourceAdvice !== undefined && { sourceAdvice: this.sourceAdvice }),
       notes: [...planNotes(checked), ...notesOf(checked.result)],
     };
   }

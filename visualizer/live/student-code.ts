@@ -1,7 +1,9 @@
 import { UsageError, type AnyProtocol } from '../../engine/index.js';
 import { exercises, scenarioOfGoal, type Exercise } from '../../teaching/exercises/index.js';
-import { ModuleInstance, type OwnModule } from '../../harness/instances/module-instance.js';
+import { ModuleInstance, type Exported, type OwnModule } from '../../harness/instances/module-instance.js';
 import { withOwnInstances } from '../../teaching/exercises/own-instances.js';
+import { examineSubmission } from '../../teaching/grading/examine-submission.js';
+import { REAL_TIMERS, realTimerFault } from '../../base/poison-globals.js';
 import { mapProtocols } from '../../engine/layout/system-protocol.js';
 import type { Scenario } from '../../harness/index.js';
 import type { CodePosition } from '../playground/code-problem.js';
@@ -22,8 +24,9 @@ export function exerciseOf(source: ExerciseSource): Exercise {
  * student's frames from its own when both are in one script.
  */
 export class StudentCode {
-  private scenarios: readonly Scenario[] | undefined;
+  private scenarios: Promise<readonly Scenario[]> | undefined;
   private thrown: unknown;
+  private isRunning = false;
 
   /** @param origin an error that was created on the line before the student's first line */
   constructor(
@@ -33,13 +36,23 @@ export class StudentCode {
   ) {}
 
   /** Returns the exercise's goal scenarios, with the protocol that the code exports. The first call runs the code. */
-  load(): readonly Scenario[] {
-    if (this.scenarios !== undefined) return this.scenarios;
-    const { protocol } = this.watched(() => new ModuleInstance(this.modules, ourModule).load())() as {
-      readonly protocol?: AnyProtocol;
-    };
-    if (typeof protocol?.onStart !== 'function')
-      throw new UsageError('protocol', 'the code must export a `protocol` created with defineProtocol');
+  load(): Promise<readonly Scenario[]> {
+    return (this.scenarios ??= this.examined());
+  }
+
+  /** The command finds the code of a built-in exercise by its file's name. For any other, it needs the teacher's file. */
+  get sourceAdvice(): string {
+    return typeof this.exercise === 'string'
+      ? `save your code as ${this.exercise}.ts, export the repro, and pass it to “splitbrain open” in that folder`
+      : 'save your code and pass it to “splitbrain grade”, with your teacher’s file as --exercise';
+  }
+
+  private async examined(): Promise<readonly Scenario[]> {
+    let exported: Exported = {};
+    const run = this.watched(() => new ModuleInstance(this.modules, ourModule).load());
+    const refusal = await examineSubmission(async () => (exported = run()));
+    if (refusal !== null) throw new UsageError('protocol', `The code ${refusal}`);
+    const protocol = exported['protocol'] as AnyProtocol;
     const chosen = exerciseOf(this.exercise);
     const watched = mapProtocols(withOwnInstances(protocol, this.modules, ourModule), (own) => ({
       ...this.watchedFields(own),
@@ -47,7 +60,8 @@ export class StudentCode {
       onTimer: this.watchedFields(own.onTimer),
       onRequest: this.watchedFields(own.onRequest),
     }));
-    return (this.scenarios = chosen.goals.map((goal) => scenarioOfGoal(chosen, goal, watched)));
+    this.rejectRealTimers();
+    return chosen.goals.map((goal) => scenarioOfGoal(chosen, goal, watched));
   }
 
   /** Returns the stack of the first exception since the last call. Line 1 is the first line of the student's script. */
@@ -58,6 +72,16 @@ export class StudentCode {
     return frames.map(({ line, column }) => ({ line: line - before, column }));
   }
 
+  private rejectRealTimers(): void {
+    for (const name of REAL_TIMERS.filter((timer) => timer in globalThis)) {
+      const original = Reflect.get(globalThis, name) as (...args: unknown[]) => unknown;
+      Reflect.set(globalThis, name, (...args: unknown[]) => {
+        if (this.isRunning) throw realTimerFault(name);
+        return original(...args);
+      });
+    }
+  }
+
   private watchedFields<T extends object>(fields: T): T {
     const watch = (value: unknown): unknown =>
       typeof value === 'function' ? this.watched(value as () => void) : value;
@@ -66,11 +90,15 @@ export class StudentCode {
 
   private watched<Args extends unknown[], Result>(call: (...args: Args) => Result): (...args: Args) => Result {
     return (...args) => {
+      const wasRunning = this.isRunning;
+      this.isRunning = true;
       try {
         return call(...args);
       } catch (error) {
         this.thrown ??= error;
         throw error;
+      } finally {
+        this.isRunning = wasRunning;
       }
     };
   }

@@ -10,12 +10,9 @@ import { updateSignal } from '../widgets/update-signal.js';
 import { CodeEditor } from './code-editor.js';
 import { CodeProblem } from './code-problem.js';
 import { compile } from './compile.js';
-import { StudentEngine } from './student-engine.js';
+import { StudentEngine, type StudentVerdict } from './student-engine.js';
 import type { ShownExercise } from '../live/live-engine.js';
 import { isCodeFile } from '../../harness/code-file.js';
-
-/** Progress is shown after this many seeds, because drawing it takes as long as a short run. */
-const PROGRESS_SEEDS = 10;
 
 let latest: { readonly code: string; readonly name: string; readonly engine: StudentEngine } | undefined;
 
@@ -192,7 +189,7 @@ function Editor({ exercise, work, editor, isBusy, runTests }: EditorProps): JSX.
   );
 }
 
-/** Tests each goal with every seed, stopping at the first seed that fails. Passes the first exception to `onThrow`. */
+/** Grades the goals in order. Passes the first exception to `onThrow`. */
 async function testAllGoals({ exercise, work }: PlaygroundProps, onThrow: (error: CodeProblem) => void): Promise<void> {
   const { code, results, testedCode } = work;
   results.value = [];
@@ -202,19 +199,16 @@ async function testAllGoals({ exercise, work }: PlaygroundProps, onThrow: (error
   one.stop();
   let hasThrown = false;
   for (const [goal, { run }] of exercise.goals.entries()) {
-    for (let seed = 1; seed <= exercise.seeds; seed++) {
-      const verdict = await one.check(run, String(seed));
-      if (verdict.thrownAt !== null && !hasThrown) {
-        hasThrown = true;
-        onThrow(new CodeProblem(verdict.says ?? 'this code threw an exception', verdict.thrownAt));
-      }
-      const isReached = verdict.verdict === 'ok';
-      if (isReached && seed % PROGRESS_SEEDS !== 0 && seed < exercise.seeds) continue;
+    const show = (reached: number, missed: StudentVerdict | null): void =>
       updateSignal(results, (draft) => {
-        draft[goal] = { reached: isReached ? seed : seed - 1, missed: isReached ? null : verdict };
+        draft[goal] = { reached, missed };
       });
-      if (!isReached) break;
-    }
+    // The goal is not reached before its last run has been repeated.
+    const missed = await one.grade(run, exercise.seeds, (passed) => passed < exercise.seeds && show(passed, null));
+    show(missed === null ? exercise.seeds : 0, missed);
+    if (missed === null || missed.thrownAt === null || hasThrown) continue;
+    hasThrown = true;
+    onThrow(new CodeProblem(missed.says, missed.thrownAt));
   }
 }
 
@@ -251,9 +245,9 @@ function Goals({ exercise, work, viewRun }: PlaygroundProps): JSX.Element {
             ) : null}
             {missed === null ? null : (
               <p>
-                Seed {missed.seed}: {missed.says ?? 'the result is undecided'}{' '}
-                <button type="button" disabled={opening.value !== null} onClick={() => view(run, missed.seed)}>
-                  {opening.value === run ? 'shrinking …' : 'view run'}
+                Seed {missed.seed}: {missed.says}{' '}
+                <button type="button" disabled={opening.value !== null} onClick={() => view(missed.run, missed.seed)}>
+                  {opening.value === missed.run ? 'shrinking …' : 'view run'}
                 </button>
               </p>
             )}

@@ -12,6 +12,8 @@ import { jsonText, toSafeJson } from './safe-json.js';
 export interface PageRecord extends RunRecord {
   /** The command that reproduces the run, either from its scenario or from a file. */
   readonly reproduce?: string;
+  /** For the run of a student's code, the end of the sentence "For the source lines, …". */
+  readonly sourceAdvice?: string;
   /** The command that replays the run's file. Absent if the run did not come from a repro or a trace. */
   readonly replay?: string;
   readonly about?: AboutRun;

@@ -58,6 +58,8 @@ export async function loadTarget(target: string, source?: string, load?: LoadExp
     const found = await withReplaceableParts(await shippedScenario(target));
     return found.kind === 'scenario' ? asBuiltIn(found) : found;
   } catch (error) {
+    const goal = (await import('./goal-scenario.js')).writeGoalScenario(target);
+    if (goal !== undefined) return loadTarget(goal, undefined, load);
     if (!existsSync(target)) throw error;
     throw new UsageError(
       'scenario-file',

@@ -1,5 +1,6 @@
 import type { Explanation } from '../../../analysis/diagnosis/explain/explanation.js';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
+import type { GoalGrade } from '../../../teaching/grading/grade-goal.js';
 
 /** The input for grading one submission. */
 export interface Assignment {
@@ -20,21 +21,7 @@ export interface GoalFile {
 }
 
 /** A submission's result for one goal. */
-export interface GoalResult extends GoalFile {
-  /** The number of seeds that ran. Grading of a goal stops at the first hung handler. */
-  readonly runs: number;
-  readonly missed: number;
-  readonly first: Miss | null;
-}
-
-/** The first seed for which the submission failed to meet a goal. */
-export interface Miss {
-  readonly seed: string;
-  readonly property: string | null;
-  readonly message: string;
-  /** Null if the run did not finish. */
-  readonly repro: Repro | null;
-}
+export interface GoalResult extends GoalFile, GoalGrade {}
 
 /** A message from the grading process. Each result is sent as soon as it is known. */
 export type Finding =

@@ -1,17 +1,11 @@
 import { UsageError } from '../../../base/errors.js';
 import { decisiveGoal } from '../../../analysis/report/decisive-goal.js';
-import { DETERMINISM } from '../../../analysis/diagnosis/repro/determinism.js';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
-import type { SeedOutcome } from '../../../analysis/search/index.js';
-import { failsWithoutCrashes, isAboutData } from '../../../teaching/exercises/crash-blame.js';
+import { gradeGoal, type Batch, type GoalRunner } from '../../../teaching/grading/grade-goal.js';
 import { isWorkerLost, RunawayHandler, WorkerFailure, type Executor } from '../../workers/pool/executor.js';
 import type { Task } from '../task.js';
-import type { Assignment, Finding, GoalFile, GoalResult, Miss } from './assignment.js';
+import type { Assignment, Finding, GoalFile, GoalResult } from './assignment.js';
 import { SHRINK_RUNS_MAX } from './limits.js';
-
-const BATCH = 10;
-/** Removing a crash moves the schedule, so one passing run does not show that the failure needs the crash. */
-const CONTROL_SEEDS = 5;
 
 /** Grades one submission: runs every goal with every seed, then shrinks a failure of each goal and explains one. */
 export async function gradeSubmission(
@@ -27,8 +21,9 @@ export async function gradeSubmission(
   if (why !== null) return send({ kind: 'refused', why });
   const results: GoalResult[] = [];
   for (const goal of goals) {
-    const result = await gradeGoal(goal, seeds, executor, isProgram);
-    if ('refused' in result) return send({ kind: 'refused', why: result.refused });
+    const grade = await gradeGoal(runnerOf(goal, executor, isProgram), seeds);
+    if ('refused' in grade) return send({ kind: 'refused', why: grade.refused });
+    const result = { ...goal, ...grade };
     results.push(result);
     send({ kind: 'goal', result });
   }
@@ -54,83 +49,33 @@ function ignoreLostWorker(error: unknown): null {
   throw error;
 }
 
-async function gradeGoal(
-  goal: GoalFile,
-  seeds: readonly string[],
+function runnerOf(
+  { scenario: target, otherFaults: faults }: GoalFile,
   executor: Executor,
   isProgram: boolean,
-): Promise<GoalResult | { readonly refused: string }> {
-  const { outcomes, lost } = await outcomesOf(goal.scenario, seeds, executor);
-  const missed = outcomes.filter(({ verdict }) => verdict !== 'ok').map(missOf);
-  if (lost !== null) return { ...goal, runs: outcomes.length + 1, missed: missed.length + 1, first: missed[0] ?? lost };
-  const refused = isProgram ? null : await externalState(goal.scenario, outcomes.at(-1)!, executor);
-  if (refused !== null) return { refused };
-  const first = (await missWithoutCrashes(goal, missed, executor)) ?? missed[0] ?? null;
-  return { ...goal, runs: outcomes.length, missed: missed.length, first };
+): GoalRunner {
+  const given = { target, settings: {} };
+  return {
+    run: (seeds) => batchOf(target, seeds, executor),
+    async runWithoutCrashes(seeds) {
+      if (faults === undefined) return [];
+      const job = { kind: 'seeds', target, settings: { faults }, seeds, swarm: false } as const;
+      return (await executor.submit(job).catch(ignoreLostWorker)) ?? [];
+    },
+    async digestOf(seed) {
+      if (isProgram) return null;
+      const job = { kind: 'run', ...given, seed, colour: false, columns: 80 } as const;
+      const alone = await executor.submit(job).catch(ignoreLostWorker);
+      return alone?.kind === 'scenario' ? alone.digest : null;
+    },
+    async brokenRule(seed) {
+      const found = await executor.submit({ kind: 'verify', ...given, seed }).catch(ignoreLostWorker);
+      return found?.rule === undefined ? null : { property: found.rule, message: found.difference! };
+    },
+  };
 }
 
-/** Runs the first failed seeds of a goal again without its crashes, and returns a failure that remains. */
-async function missWithoutCrashes(
-  { scenario: target, otherFaults: faults }: GoalFile,
-  missed: readonly Miss[],
-  executor: Executor,
-): Promise<Miss | undefined> {
-  const seeds = missed.flatMap(({ property, seed }) => (isAboutData(property) ? seed : [])).slice(0, CONTROL_SEEDS);
-  if (faults === undefined || seeds.length === 0) return undefined;
-  const outcomes = await executor
-    .submit({ kind: 'seeds', target, settings: { faults }, seeds, swarm: false })
-    .catch(ignoreLostWorker);
-  const miss = outcomes?.map(missOf).find(({ property }) => isAboutData(property));
-  return miss && { ...miss, message: failsWithoutCrashes(miss.message) };
-}
-
-/**
- * Detects a run that the seed does not determine. Each node has its own modules, but may still read the real clock, or
- * keep data in a package that all share. Side effects that do not change the run, such as debug output, are allowed.
- */
-async function externalState(
-  target: string,
-  { seed, digest }: SeedOutcome,
-  executor: Executor,
-): Promise<string | null> {
-  const given = { target, settings: {}, seed };
-  const alone = await executor.submit({ kind: 'run', ...given, colour: false, columns: 80 }).catch(ignoreLostWorker);
-  if (alone?.kind !== 'scenario' || alone.digest === digest) return null;
-  const found = await executor.submit({ kind: 'verify', ...given }).catch(ignoreLostWorker);
-  if (found?.rule === DETERMINISM && !found.difference!.startsWith('console')) return found.difference;
-  return "runs differently each time: it keeps data in an imported package, or uses a node's state or a message in a later step without `clone`";
-}
-
-function missOf({ seed, property, message, verdict, repro }: SeedOutcome): Miss {
-  // A run is undecided either because it exhausted its budget or because one of the goal's checks had no input. Only
-  // the first case suggests an endless run.
-  const isEndless = verdict === 'undecided' && !message?.includes(' was not checked: ');
-  const says = isEndless ? `${message}: check whether messages keep triggering further messages forever` : message;
-  return { seed, property, message: says ?? '', repro };
-}
-
-interface Outcomes {
-  readonly outcomes: readonly SeedOutcome[];
-  readonly lost: Miss | null;
-}
-
-/**
- * Runs seeds in order, and stops at the first run that does not finish. The remaining seeds would probably be just as
- * slow.
- */
-async function outcomesOf(target: string, seeds: readonly string[], executor: Executor): Promise<Outcomes> {
-  const outcomes: SeedOutcome[] = [];
-  for (let from = 0; from < seeds.length; from += BATCH) {
-    const batch = await batchOf(target, seeds.slice(from, from + BATCH), executor);
-    const endless = batch.outcomes.findIndex(({ verdict }) => verdict === 'undecided');
-    outcomes.push(...(endless === -1 ? batch.outcomes : batch.outcomes.slice(0, endless)));
-    if (endless !== -1) return { outcomes, lost: missOf(batch.outcomes[endless]!) };
-    if (batch.lost !== null) return { outcomes, lost: batch.lost };
-  }
-  return { outcomes, lost: null };
-}
-
-async function batchOf(target: string, seeds: readonly string[], executor: Executor): Promise<Outcomes> {
+async function batchOf(target: string, seeds: readonly string[], executor: Executor): Promise<Batch> {
   if (seeds.length === 0) return { outcomes: [], lost: null };
   try {
     return {

@@ -6,7 +6,7 @@ import type { GradedStudent, GradeReport } from '../../../analysis/report/json/g
 import { commandLine, fileLines } from '../../../analysis/report/reproduce.js';
 import { shellWord } from '../../../analysis/report/shell-words.js';
 import { feedbackText } from '../../../analysis/report/text/grade-screen.js';
-import { withoutCrashes } from '../../../teaching/exercises/crash-blame.js';
+import { withoutCrashes } from '../../../teaching/grading/crash-blame.js';
 import { GOAL_SEEDS } from '../../../teaching/exercises/goal-seeds.js';
 import type { Exercise, Goal } from '../../../teaching/exercises/index.js';
 import { writeRepro } from '../campaign/repro-files.js';
@@ -22,7 +22,7 @@ import { gradeCsv } from './csv.js';
 import { exerciseOfFile, findExercise } from './find-exercise.js';
 import { gradescopeResults } from './gradescope.js';
 import { SHRINK_RUNS_MAX } from './limits.js';
-import { writeProgramScenario, writeScenario } from './scenario-file.js';
+import { goalFileStem, writeProgramScenario, writeScenario } from './scenario-file.js';
 import { programIn, runnableOf, studentsIn, type Student } from './students.js';
 import { joinPath } from '../../../base/node/native-paths.js';
 
@@ -261,8 +261,7 @@ function writeGoals(
   folder: string,
 ): readonly GoalFile[] {
   return goals.map((goal, i) => {
-    const words = goal.says.replaceAll(/[^\p{L}\p{N}]+/gu, '-').slice(0, 60);
-    const scenario = joinPath(folder, `${i + 1}-${words}.${isProgram ? 'yaml' : 'ts'}`);
+    const scenario = joinPath(folder, `${goalFileStem(goal, i)}.${isProgram ? 'yaml' : 'ts'}`);
     if (isProgram) writeProgramScenario(scenario, exercise, goal, runnableOf(file));
     else writeScenario(scenario, exercise, goal, file);
     const others = withoutCrashes(goal.scenario.faults);

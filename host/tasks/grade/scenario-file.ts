@@ -6,6 +6,11 @@ import { quoted, typescriptOf } from '../../../analysis/diagnosis/repro/typescri
 import { writeOutput } from '../../output/write-output.js';
 import { relativePath } from '../../../base/node/native-paths.js';
 
+/** Returns the name of a goal's scenario file without its extension, such as `1-elects-a-leader`. */
+export function goalFileStem({ says }: Goal, index: number): string {
+  return `${index + 1}-${says.replaceAll(/[^\p{L}\p{N}]+/gu, '-').slice(0, 60)}`;
+}
+
 /** Writes a scenario file that combines a goal with a student's protocol, for use with any command. */
 export function writeScenario(path: string, exercise: Exercise, goal: Goal, protocol: string): void {
   const answer = quoted(pathFrom(path, protocol));

@@ -1,22 +1,14 @@
 import { definedFields } from '../../../base/maps.js';
 import { originOf } from '../../../analysis/diagnosis/repro/origin.js';
 import type { HostServices } from '../../../engine/index.js';
-import { optional } from '../../../harness/check/coverage.js';
-import { disabledBugOfRun } from '../../../harness/check/disabled-bug.js';
-import { PURPOSE } from '../../../harness/run/purpose.js';
 import { inMacrotask } from '../../../base/node/macrotask.js';
 import { fuzzSeed, type SeedOutcome } from '../../../analysis/search/index.js';
-import { NO_FAULTS } from '../../../analysis/search/fuzz/fault-tally.js';
-import { makeRepro } from '../../../analysis/diagnosis/repro/repro.js';
-import { runScenario, type Scenario } from '../../../harness/index.js';
-import { ReachRecord } from '../../../harness/reach/reach-record.js';
+import { plainSeed } from '../../../analysis/search/fuzz/plain-seed.js';
 import { SHARED, type Job, type WorkerMessage } from '../pool/jobs.js';
 import { awaitLateHandlers } from '../pool/late-handlers.js';
 import type { LoadScenario } from '../../input/loading/load.js';
 import { loadOnce } from '../../input/loading/loaded-scenarios.js';
 import { rethrowWithSeed } from './rethrow-with-seed.js';
-import { totalsOfRun } from '../../../analysis/search/fuzz/check-tally.js';
-import { warningsOfSeed } from '../../../analysis/search/fuzz/warned-runs.js';
 import type { PlannedRun } from '../../../analysis/search/strategies/strategy.js';
 import { refuseIdleSettings } from '../../../harness/check/refuse-idle-settings.js';
 
@@ -63,35 +55,10 @@ export async function executeSeeds(
             ...definedFields(job, ['both', 'warnings', 'hung']),
             ...bug,
           })
-        : plainSeed(one, seed, job, host);
+        : plainSeed(one, seed, job.settings, { host, ...definedFields(job, ['bug', 'online']) });
     outcomes.push(await inMacrotask(run).catch((error: unknown) => rethrowWithSeed(error, seed)));
     await awaitLateHandlers();
     if (job.swarm && (outcomes.at(-1)!.verdict === 'violation' || now() > endMs)) break;
   }
   return outcomes;
-}
-
-/** Runs a seed without adding random faults, and compares the result with the scenario's expected outcome. */
-function plainSeed(one: Scenario, seed: string, job: SeedsJob, host: HostServices): SeedOutcome {
-  const { settings } = job;
-  const options = definedFields(job, ['bug', 'online']);
-  const run = runScenario(one, { seed, host, ...PURPOSE.verdict, ...options });
-  return {
-    seed,
-    verdict: run.expected ? 'ok' : run.verdict === 'ok' ? 'violation' : run.verdict,
-    property: run.violations[0]?.property ?? null,
-    message:
-      run.violations[0]?.message ?? run.undecided ?? (run.expected ? null : 'the expected violation did not happen'),
-    digest: run.result.digest,
-    events: run.result.events,
-    faults: NO_FAULTS,
-    marks: Object.fromEntries(run.result.marks),
-    checks: totalsOfRun([
-      ...disabledBugOfRun(run).map(({ check, reason }) => optional(check, reason)),
-      ...run.coverage,
-    ]),
-    reach: new ReachRecord(one).takeRun(run).reach(),
-    ...warningsOfSeed(run, settings),
-    repro: run.expected || run.verdict !== 'violation' ? null : makeRepro(run, settings),
-  };
 }

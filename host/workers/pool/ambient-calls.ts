@@ -1,10 +1,10 @@
-import { ProtocolFault, RUNTIME_ADVICE, UsageError } from '../../../base/errors.js';
+import { UsageError } from '../../../base/errors.js';
+import { REAL_TIMERS, realTimerFault } from '../../../base/poison-globals.js';
 import { formatFrame, framesOf } from '../../../base/stack-frames.js';
 import { locateFrame } from '../../input/loading/user-sources.js';
 import { PROGRAM_KEYS, SHARED } from './jobs.js';
 import { isSessionRunning } from './own-code-watch.js';
 
-const TIMERS = ['setTimeout', 'setInterval', 'setImmediate'] as const;
 const CLOCK_ADVICE = 'use node.wall() or node.monotonic()';
 
 /**
@@ -43,7 +43,7 @@ export function watchAmbientCalls(progress: Int32Array, warn: (text: string) => 
     warn(`protocol code calls ${name}${callSite(trap)}, so the same seed may not give the same run; ${advice}`);
   };
 
-  for (const name of TIMERS) watch(globalThis, name, (trap) => rejectTimer(name, trap));
+  for (const name of REAL_TIMERS) watch(globalThis, name, (trap) => rejectTimer(name, trap));
   watch(Math, 'random', (trap) => warnOnce('Math.random', 'use node.random', trap));
   watch(performance, 'now', (trap) => warnOnce('performance.now', CLOCK_ADVICE, trap));
   watch(Date, 'now', (trap) => warnOnce('Date.now', CLOCK_ADVICE, trap));
@@ -66,10 +66,7 @@ function refuseInSession(name: string, trap: Trap): void {
 
 function rejectTimer(name: string, trap: Trap): never {
   refuseInSession(name, trap);
-  const fault = new ProtocolFault(
-    'determinism',
-    `${name} is not deterministic, and its callback would never run in the simulation: use node.setTimer; ${RUNTIME_ADVICE}`,
-  );
+  const fault = realTimerFault(name);
   Error.captureStackTrace(fault, trap);
   throw fault;
 }

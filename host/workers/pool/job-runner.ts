@@ -150,8 +150,9 @@ function progressTo(post: JobContext['post']): (done: number) => void {
 }
 
 async function executeSubmission(file: string, underWatch: JobContext['underWatch']): Promise<unknown> {
-  const { examineSubmission } = await import('../../tasks/grade/submission-job.js');
-  return underWatch(() => examineSubmission(file));
+  const { examineSubmission } = await import('../../../teaching/grading/examine-submission.js');
+  const { loadExports } = await import('../../input/loading/load-code.js');
+  return underWatch(() => examineSubmission(() => loadExports(file)));
 }
 
 async function executeGenericZoo(

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { runScenario } from '../../../harness/index.js';
-import { feedbackOn } from '../../../teaching/exercises/crash-blame.js';
+import { plainSeed } from '../../../analysis/search/fuzz/plain-seed.js';
+import { withoutCrashes } from '../../../teaching/grading/crash-blame.js';
+import { gradeGoal, type GoalRunner } from '../../../teaching/grading/grade-goal.js';
 import { scenarioOfGoal } from '../../../teaching/exercises/index.js';
 import { exactlyOnce } from '../../../teaching/exercises/labs/exactly-once.js';
 import { answerTo, protocolOf, type Edits } from '../answers.js';
@@ -53,8 +55,14 @@ describe.each(
 it.each<[string, Edits]>([
   ['fails even without crashes', { 'if (sequence < last.sequence) return;': '' }],
   ['before and after a crash', { 'onRequest: {': 'onStart({ durable }) { durable.sessions = {}; }, onRequest: {' }],
-])('the playground says of the goal about restarts: %s', (words, edits) => {
+])('grading says of the goal about restarts: %s', async (words, edits) => {
   const scenario = scenarioOfGoal(exactlyOnce, exactlyOnce.goals[4]!, protocolOf(answerTo('exactly-once', edits)));
-  const [violation] = runScenario(scenario, { seed: '1' }).violations;
-  expect(feedbackOn(violation!, scenario, { seed: '1' })).toContain(words);
+  const crashless = { ...scenario, faults: withoutCrashes(scenario.faults)! };
+  const runner: GoalRunner = {
+    run: async (seeds) => ({ outcomes: seeds.map((seed) => plainSeed(scenario, seed, {})), lost: null }),
+    runWithoutCrashes: async (seeds) => seeds.map((seed) => plainSeed(crashless, seed, {})),
+    digestOf: async () => null,
+    brokenRule: async () => null,
+  };
+  expect(await gradeGoal(runner, ['1'])).toMatchObject({ first: { message: expect.stringContaining(words) } });
 });

@@ -1,5 +1,5 @@
-import { UsageError } from '../../../base/errors.js';
-import { loadExports } from '../../input/loading/load-code.js';
+import { UsageError } from '../../base/errors.js';
+import type { Exported } from '../../harness/instances/module-instance.js';
 
 // Capture these built-ins before a submission can replace them.
 const { getOwnPropertyDescriptor, ownKeys } = Reflect;
@@ -7,6 +7,7 @@ const { is } = Object;
 const BUILT_IN = [
   // `Error` itself is not watched, because stack trace tools set its properties.
   { name: 'Error.prototype', owner: Error.prototype },
+  // oxlint-disable-next-line no-restricted-globals -- it is only watched
   ...[Object, Function, Array, String, Number, Boolean, Symbol, BigInt, RegExp, Map, Set, Promise].flatMap((one) => [
     { name: one.name, owner: one as object },
     { name: `${one.name}.prototype`, owner: one.prototype as object },
@@ -19,9 +20,9 @@ const BUILT_IN = [
  * Loads a submission and checks that it can be graded. Returns null if it can. Otherwise, returns the reason, worded to
  * be printed after the file name.
  */
-export async function examineSubmission(file: string): Promise<string | null> {
+export async function examineSubmission(load: () => Promise<Readonly<Exported>>): Promise<string | null> {
   const before = builtIns();
-  const exported = await loadExports(file).catch((error: unknown) => {
+  const exported = await load().catch((error: unknown) => {
     if (error instanceof UsageError) return error;
     throw error;
   });

@@ -1,0 +1,38 @@
+import { optional } from '../../../harness/check/coverage.js';
+import { disabledBugOfRun } from '../../../harness/check/disabled-bug.js';
+import { runScenario, type RunOptions, type Scenario, type Settings } from '../../../harness/index.js';
+import { ReachRecord } from '../../../harness/reach/reach-record.js';
+import { PURPOSE } from '../../../harness/run/purpose.js';
+import { makeRepro } from '../../diagnosis/repro/repro.js';
+import { totalsOfRun } from './check-tally.js';
+import { NO_FAULTS } from './fault-tally.js';
+import type { SeedOutcome } from './seed-outcome.js';
+import { warningsOfSeed } from './warned-runs.js';
+
+/** Runs a seed without adding random faults, and compares the result with the scenario's expected outcome. */
+export function plainSeed(
+  scenario: Scenario,
+  seed: string,
+  settings: Settings,
+  options: Pick<RunOptions, 'host' | 'bug' | 'online'> = {},
+): SeedOutcome {
+  const run = runScenario(scenario, { seed, ...PURPOSE.verdict, ...options });
+  return {
+    seed,
+    verdict: run.expected ? 'ok' : run.verdict === 'ok' ? 'violation' : run.verdict,
+    property: run.violations[0]?.property ?? null,
+    message:
+      run.violations[0]?.message ?? run.undecided ?? (run.expected ? null : 'the expected violation did not happen'),
+    digest: run.result.digest,
+    events: run.result.events,
+    faults: NO_FAULTS,
+    marks: Object.fromEntries(run.result.marks),
+    checks: totalsOfRun([
+      ...disabledBugOfRun(run).map(({ check, reason }) => optional(check, reason)),
+      ...run.coverage,
+    ]),
+    reach: new ReachRecord(scenario).takeRun(run).reach(),
+    ...warningsOfSeed(run, settings),
+    repro: run.expected || run.verdict !== 'violation' ? null : makeRepro(run, settings),
+  };
+}

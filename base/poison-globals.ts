@@ -1,0 +1,80 @@
+/* oxlint-disable no-restricted-globals -- this file disables the globals that simulation code may not use */
+import { ProtocolFault, RUNTIME_ADVICE } from './errors.js';
+
+/**
+ * The `Math` functions that are random, or whose rounding may differ between JavaScript engines. A test checks that the
+ * linter's list matches this one.
+ */
+// oxfmt-ignore
+export const INEXACT_MATH: readonly string[] = [
+  'acos', 'acosh', 'asin', 'asinh', 'atan', 'atan2', 'atanh', 'cbrt', 'cos', 'cosh', 'exp', 'expm1', 'hypot',
+  'log', 'log10', 'log1p', 'log2', 'pow', 'random', 'sin', 'sinh', 'sumPrecise', 'tan', 'tanh',
+];
+// oxfmt-ignore
+const AMBIENT = [
+  'Date', 'performance', 'crypto', 'setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask', 'fetch', 'Intl',
+  'navigator', 'WeakRef', 'FinalizationRegistry', 'Atomics', 'SharedArrayBuffer', 'Promise', 'console',
+];
+const LOCALE: readonly (readonly [object, string])[] = [
+  [String.prototype, 'localeCompare'],
+  [String.prototype, 'toLocaleLowerCase'],
+  [String.prototype, 'toLocaleUpperCase'],
+  [Number.prototype, 'toLocaleString'],
+  [Array.prototype, 'toLocaleString'],
+];
+
+/** The functions whose callbacks would run outside the simulation. */
+export const REAL_TIMERS = ['setTimeout', 'setInterval', 'setImmediate'] as const;
+
+export function realTimerFault(name: string): ProtocolFault {
+  return new ProtocolFault(
+    'determinism',
+    `${name} is not deterministic, and its callback would never run in the simulation: use node.setTimer; ${RUNTIME_ADVICE}`,
+  );
+}
+
+/** Returns the stub that replaces a source of nondeterminism. */
+export function trap(name: string): () => never {
+  return () => {
+    throw new ProtocolFault(
+      'determinism',
+      `${name} is not deterministic: protocol code must get time and randomness from its node`,
+    );
+  };
+}
+
+/** Replaces a property, if the object has or inherits it. */
+export type PoisonProperty = (owner: object, name: string, poisoned: PropertyDescriptor) => void;
+
+/**
+ * Runs a synchronous `action` with the sources of nondeterminism that Node and browsers share replaced by stubs that throw.
+ *
+ * @param poisonMore replaces those of one platform
+ */
+export function withPoisonedBuiltIns<T>(action: () => T, poisonMore?: (poison: PoisonProperty) => void): T {
+  const restore: (() => void)[] = [];
+  const poison: PoisonProperty = (owner, name, poisoned) => {
+    const old = Object.getOwnPropertyDescriptor(owner, name);
+    if (!(name in owner) || old?.configurable === false) return;
+    Object.defineProperty(owner, name, { ...poisoned, configurable: true });
+    // The global object of a browser's worker inherits most of its properties.
+    restore.unshift(() => (old ? Object.defineProperty(owner, name, old) : Reflect.deleteProperty(owner, name)));
+  };
+  const sort = Array.prototype.sort;
+  try {
+    // oxlint-disable-next-line eslint-js/no-restricted-syntax
+    for (const name of INEXACT_MATH) poison(Math, name, { value: trap(`Math.${name}`) });
+    for (const [owner, name] of LOCALE) poison(owner, name, { value: trap(name) });
+    poison(Array.prototype, 'sort', {
+      value(this: unknown[], comparator?: (a: unknown, b: unknown) => number) {
+        if (comparator === undefined) trap('sort without a comparator')();
+        return sort.call(this, comparator);
+      },
+    });
+    poisonMore?.(poison);
+    for (const name of AMBIENT) poison(globalThis, name, { get: trap(name) });
+    return action();
+  } finally {
+    for (const undo of restore) undo();
+  }
+}

@@ -323,6 +323,19 @@ export interface SimulationConfig {
   readonly periodOfParts?: { readonly from: Micros; readonly to: Micros };
   /** Receives events during the run. Not allowed in a live run. */
   readonly observer?: Observer;
+  /**
+   * True if `observer` reads only the clients' operations, so that no other event has to be described to it.
+   *
+   * @internal
+   */
+  readonly observesOnlyOperations?: boolean;
+  /**
+   * The number of faults at the start of `faults` that a person has written. The others are neither validated nor listed
+   * in `RunResult.idleFaults`. Default: all.
+   *
+   * @internal
+   */
+  readonly writtenFaults?: number;
   readonly host?: HostServices;
 }
 

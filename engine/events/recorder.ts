@@ -29,6 +29,7 @@ export type EventWatcher = (
 
 /** For each event kind, true if events of that kind are passed to the observer. */
 const IS_OBSERVED = KINDS.map((kind) => (OBSERVED_KINDS as readonly string[]).includes(kind));
+const IS_OPERATION = KINDS.map((kind) => ['invoke', 'ok', 'fail', 'info'].includes(kind));
 
 /** The fields of an event other than its kind, node and cause. Omitted numbers default to `NONE`. */
 interface Columns {
@@ -72,6 +73,7 @@ export class Recorder {
   isReopened = false;
   private readonly compare: boolean;
   private observer: SimulationConfig['observer'];
+  private isObserved: readonly boolean[];
   private watcher: EventWatcher | null = null;
   /** True if there is a watcher or an observer, or if digests are stored for comparison. */
   private hasListeners: boolean;
@@ -86,7 +88,13 @@ export class Recorder {
   ) {
     this.compare = config.compare === true;
     this.observer = config.observer;
+    this.isObserved = config.observesOnlyOperations === true ? IS_OPERATION : IS_OBSERVED;
     this.hasListeners = this.compare || config.observer !== undefined;
+  }
+
+  /** True if anything reads the notes of faults. */
+  get readsFaults(): boolean {
+    return this.trace !== null || (this.config.observer !== undefined && this.isObserved[KIND.fault]!);
   }
 
   /** Registers a watcher for all subsequent events. */
@@ -99,6 +107,7 @@ export class Recorder {
   reopen(observer?: SimulationConfig['observer']): void {
     this.stopping = this.stopped = false;
     this.observer = observer;
+    this.isObserved = IS_OBSERVED;
     this.hasListeners ||= observer !== undefined;
     this.isReopened = true;
   }
@@ -357,7 +366,7 @@ export class Recorder {
   ): void {
     if (this.compare) this.trace!.addLanes(...this.digest.lanes);
     if (this.watcher !== null) this.watcher(kind, node, peer, name, id, cause, body);
-    if (this.observer !== undefined && IS_OBSERVED[kind]!) this.observe(id, kind, node, name, body);
+    if (this.observer !== undefined && this.isObserved[kind]!) this.observe(id, kind, node, name, body);
   }
 
   private observe(id: number, kind: number, node: Endpoint, name: InternedString, body: Plain): void {

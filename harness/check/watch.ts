@@ -65,6 +65,11 @@ export class Watch {
     return this.keeps || this.check !== null || this.earlyEnd !== null ? (event) => this.see(event) : undefined;
   }
 
+  /** True if `observer` ignores all events but the clients' operations. */
+  get readsOnlyOperations(): boolean {
+    return !this.keeps;
+  }
+
   /**
    * Lets the early end see the replicas and the faults of the run.
    *

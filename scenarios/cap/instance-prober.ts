@@ -89,10 +89,12 @@ export class InstanceProber implements ScenarioSubject {
     const groups = siteSides.map((side) => side.flatMap((site) => this.sites[site]!));
     const endpoints = groups.map((group) => service.endpointsOf(group));
     const sides = groups.map((group) => allNodes(called.length).filter((i) => group.includes(called[i]!)));
+    let isRefuted = false;
     return this.momentsOf(seed).map(({ runSeed, from }) => {
       const separation = { from, to: Math.max(from, this.instanceOf(runSeed).to) + service.measuringTime, groups };
       const partition = partitionOf(endpoints, oneWay, partitionPeriodOf(separation));
-      const { result: _, ...outcome } = this.run(runSeed, separation, [partition]);
+      const { result: _, ...outcome } = this.run(runSeed, separation, [partition], isRefuted);
+      isRefuted ||= outcome.check(false).verdict === 'violation';
       const check: CutRun['check'] = (evidence) => {
         const judgement = outcome.check(evidence);
         const text = (): string => `${judgement.text()}\nThe partition began at ${formatDuration(from)}.`;
@@ -132,18 +134,24 @@ export class InstanceProber implements ScenarioSubject {
     return this.service.configure(calmConfig(this.scenario, { seed, host: this.host }, sites));
   }
 
+  /** @param measuresOnly ends the run once its service has been measured, because only its safety could change later */
   private run(
     seed: string,
     separation: Separation,
     faults: NonNullable<SimulationConfig['faults']>,
+    measuresOnly = false,
   ): InstanceProber['baseline'] {
-    const until = partitionPeriodOf(separation).to + AFTERMATH;
+    const until = measuresOnly ? separation.to : partitionPeriodOf(separation).to + AFTERMATH;
     const simulation = new Simulation({ ...this.config(seed), faults, until });
     const { result, served } = this.service.observe(simulation, separation);
-    this.problems.note(result, seed);
+    // Final checks mean nothing at an end that comes during the partition.
+    const violations = measuresOnly ? result.violations.filter(({ kind }) => kind === 'safety') : result.violations;
+    this.problems.note({ ...result, violations }, seed);
+    const { safety } = this;
+    let plainJudgement: ReturnType<Safety['judge']> | undefined;
     return {
       result,
-      check: (evidence) => this.safety.judge(result, evidence),
+      check: (evidence) => (evidence ? safety.judge(result, true) : (plainJudgement ??= safety.judge(result, false))),
       served: (nodes, bound) => ({
         reads: NO_READS,
         writes: served(

@@ -329,13 +329,6 @@ export interface SimulationConfig {
    * @internal
    */
   readonly observesOnlyOperations?: boolean;
-  /**
-   * The number of faults at the start of `faults` that a person has written. The others are neither validated nor listed
-   * in `RunResult.idleFaults`. Default: all.
-   *
-   * @internal
-   */
-  readonly writtenFaults?: number;
   readonly host?: HostServices;
 }
 

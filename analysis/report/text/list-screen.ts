@@ -1,5 +1,6 @@
 import { columnsOf, paddedEnd } from '../../../base/terminal-width.js';
 import { groupBy } from '../../../base/maps.js';
+import type { AnyProtocol } from '../../../engine/index.js';
 import { isBugScenario } from '../planted-bug.js';
 import type { Listing } from '../json/reports.js';
 import type { Terminal } from './terminal.js';
@@ -15,18 +16,12 @@ const COLLECTIONS = {
 };
 
 /**
- * Formats the output of `list`. Without a search term, the output is an overview of the protocols. With a search term, it
- * gives the details of each match.
+ * Formats the output of `list` with a search term: the details of each match.
  *
  * @param judges the models and consistency levels that match the search term
  */
-export function listScreen(
-  listing: Listing,
-  text: string | undefined,
-  judges: Listing['models'],
-  terminal: Terminal,
-): string {
-  const lines = text === undefined ? overview(listing, terminal) : details(listing, text, judges, terminal);
+export function listScreen(listing: Listing, text: string, judges: Listing['models'], terminal: Terminal): string {
+  const lines = details(listing, text, judges, terminal);
   while (lines.at(-1) === '') lines.pop();
   return lines.join('\n');
 }
@@ -37,15 +32,20 @@ function byProtocol(scenarios: Scenarios): [protocol: string, Scenarios][] {
   return [...groupBy(scenarios, (scenario) => scenario.protocol)];
 }
 
+export interface CatalogueOverview {
+  readonly protocols: readonly Pick<AnyProtocol, 'name' | 'summary' | 'bugs'>[];
+  readonly scenarios: number;
+  readonly experiments: number;
+}
+
 /** Lists each protocol with its summary, and then the folders that span protocols and the commands that show more. */
-function overview({ protocols, scenarios }: Listing, terminal: Terminal): string[] {
+export function overviewScreen({ protocols, scenarios, experiments }: CatalogueOverview, terminal: Terminal): string {
   const { paint } = terminal;
   const width = Math.max(...protocols.map(({ name }) => name.length));
   const row = (name: string, about: string): string => table([[name.padEnd(width), about]], terminal).join('\n');
-  const rowsOf = (some: Listing['protocols']): string[] => some.map(({ name, summary }) => row(name, summary));
+  const rowsOf = (some: typeof protocols): string[] => some.map(({ name, summary }) => row(name, summary));
   const core = CORE_PROTOCOLS.flatMap((coreName) => protocols.filter(({ name }) => name === coreName));
-  const planted = protocols.reduce((sum, { bugs }) => sum + bugs.length, 0);
-  const experiments = scenarios.filter(({ kind }) => kind === 'experiment').length;
+  const planted = protocols.reduce((sum, { bugs }) => sum + Object.keys(bugs).length, 0);
   return [
     paint('bold', 'Core protocols'),
     ...rowsOf(core),
@@ -56,12 +56,12 @@ function overview({ protocols, scenarios }: Listing, terminal: Terminal): string
     paint('bold', 'Across protocols'),
     ...Object.entries(COLLECTIONS).map(([name, about]) => row(name, about)),
     '',
-    `${protocols.length} protocols, ${scenarios.length - experiments} scenarios, ${experiments} experiments and ${planted} planted bugs`,
+    `${protocols.length} protocols, ${scenarios} scenarios, ${experiments} experiments and ${planted} planted bugs`,
     row('splitbrain run raft', 'run one of a protocol’s scenarios'),
     row('splitbrain list raft', 'its scenarios, options and planted bugs'),
     row('splitbrain list bug', 'all planted bugs: deliberate mistakes that --bug enables'),
     row('splitbrain list models', 'the models and levels for `splitbrain check`'),
-  ];
+  ].join('\n');
 }
 
 function details(listing: Listing, text: string, judges: Listing['models'], terminal: Terminal): string[] {

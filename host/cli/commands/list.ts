@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { listScreen } from '../../../analysis/report/text/list-screen.js';
+import { listScreen, overviewScreen } from '../../../analysis/report/text/list-screen.js';
 import { folderNamed } from '../../../scenarios/folder-named.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
@@ -27,11 +27,11 @@ Examples:
     .action(async (words: readonly string[], flags: { readonly json?: boolean }) => {
       const phrase = words.join(' ');
       const text = words.length === 0 ? undefined : (folderNamed(phrase) ?? phrase);
-      const { listCatalogue, matchingChecks } = await import('../../tasks/catalogue/listing.js');
+      const { catalogueOverview, listCatalogue, matchingChecks } = await import('../../tasks/catalogue/listing.js');
       const checks = matchingChecks(text);
-      const listing = listCatalogue(text, checks.length > 0);
-      if (flags.json === true) terminal.out(JSON.stringify(listing, null, 2));
-      else terminal.out(listScreen(listing, text, checks, terminal));
+      if (flags.json === true) terminal.out(JSON.stringify(listCatalogue(text, checks.length > 0), null, 2));
+      else if (text === undefined) terminal.out(overviewScreen(catalogueOverview(), terminal));
+      else terminal.out(listScreen(listCatalogue(text, checks.length > 0), text, checks, terminal));
       done(EXIT.ok);
     });
 }

@@ -4,6 +4,7 @@ import { consistencyLevels, isolationLevels, builtInModels, workloads } from '..
 import type { AnyProtocol } from '../../../engine/index.js';
 import { describeRule, optionRuleOf } from '../../../engine/protocol/valid-options.js';
 import type { Listing } from '../../../analysis/report/json/reports.js';
+import type { CatalogueOverview } from '../../../analysis/report/text/list-screen.js';
 import { showingLine } from '../../../analysis/report/planted-bug.js';
 import { validText } from '../../../harness/experiment/parameter-text.js';
 import { type Experiment, protocols, type Scenario } from '../../../harness/index.js';
@@ -75,6 +76,12 @@ export function listCatalogue(text: string | undefined, checkFound: boolean): Li
   const near = similarNames(text ?? '', [...definitions.map(({ name }) => name), ...bugNames]);
   const hint = near ?? 'run `splitbrain list` to see everything';
   throw new UsageError('nothing', `no name or summary matches ${JSON.stringify(text)}`, hint);
+}
+
+/** Summarizes the catalogue without building its scenarios, which takes longer than the rest of the command. */
+export function catalogueOverview(): CatalogueOverview {
+  const experiments = definitions.filter((definition) => 'run' in definition).length;
+  return { protocols, scenarios: definitions.length - experiments, experiments };
 }
 
 function settingsOf({ settings, parameters }: Experiment): Listing['scenarios'][number]['settings'] {

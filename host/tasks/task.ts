@@ -51,6 +51,8 @@ export interface Progress {
 export interface Task {
   readonly executor: Executor;
   readonly workers: number;
+  /** True if the user has asked for this number of workers, which is then never reduced. */
+  readonly areWorkersChosen?: boolean;
   readonly signal: AbortSignal;
   readonly progress: (progress: Progress) => void;
   readonly log: (text: string) => void;
@@ -85,7 +87,8 @@ export async function runTask<Options extends TaskOptions, Result>(
   if (options.signal?.aborted === true) abort();
   options.signal?.addEventListener('abort', abort);
   try {
-    const task = { executor, workers: options.workers ?? executor.concurrency, signal, progress, log };
+    const { workers = executor.concurrency } = options;
+    const task = { executor, workers, areWorkersChosen: options.workers !== undefined, signal, progress, log };
     return await (options.onLog === undefined ? body(task) : loggingKeptFiles(log, () => body(task)));
   } finally {
     options.signal?.removeEventListener('abort', abort);

@@ -23,15 +23,16 @@ const AHEAD_MAX = 3;
 
 /** Keeps a host's workers busy, without ever submitting more concurrent runs than it has workers. */
 export class Workers {
-  private readonly count: number;
   private readonly running = new Set<Promise<unknown>>();
 
   /** @param settings added to every candidate */
   constructor(
     private readonly host: ShrinkHost,
     private readonly settings: Pick<Candidate, 'continuesInFull'> = {},
-  ) {
-    this.count = host.workers ?? 1;
+  ) {}
+
+  private get count(): number {
+    return this.host.workers ?? 1;
   }
 
   async run(candidate: Candidate): Promise<ShrinkOutcome> {

@@ -331,7 +331,7 @@ async function search(
     const total = runs === Infinity ? null : runs;
     const progress = new TestProgress(task, { stage: 'fuzz', done: from?.tally.runs ?? 0, total, text: key.scenario });
     const seeds = new SeedRunner(key, { ...task, signal }, { readLog: file.readLog, coverageId, progress });
-    const workerCount = new WorkerCount(task, options.workers);
+    const workerCount = new WorkerCount(task);
 
     return runCampaign(
       {

@@ -24,7 +24,7 @@ import { compareOnWorker } from './try-modules.js';
 /** Searches for the failure of a repro, and writes a new repro for each failure that it meets. */
 export function searchAgain(repro: Repro, runsMax: number | undefined, options: TaskOptions): Promise<FixSearchReport> {
   return runTask(options, {}, async (task) => {
-    const { failures, ...counts } = await findAgain(repro, runsMax, task, options.workers);
+    const { failures, ...counts } = await findAgain(repro, runsMax, task);
     const files = new ReproFiles(new CampaignFolder(CAMPAIGN_FOLDER, () => {}), campaignName(keyOf(repro)));
     return {
       ...counts,
@@ -42,19 +42,12 @@ export function searchAgain(repro: Repro, runsMax: number | undefined, options: 
 
 /**
  * Runs `confirmFixPerNode` on workers.
- *
- * @param workers the number that the user has asked for
  */
-export async function findAgain(
-  repro: Repro,
-  runsMax: number | undefined,
-  task: Task,
-  workers?: number,
-): Promise<FixResult> {
+export async function findAgain(repro: Repro, runsMax: number | undefined, task: Task): Promise<FixResult> {
   const key = keyOf(repro);
   const comparison = (await compareOnWorker(key, task, repro).catch(ignoreInterrupted)) ?? {};
   const hostFor = async (searched: Repro): Promise<FixHost> => {
-    const workerCount = new WorkerCount(task, workers);
+    const workerCount = new WorkerCount(task);
     const host = await hostOnWorkers(searched, { ...key, settings: searched.settings ?? {} }, task, workerCount);
     // An early answer would suggest a fix, which neither shared modules nor an earlier repro can show.
     if (comparison.needsSearch === true || isEarlier(repro)) delete host.provisional;

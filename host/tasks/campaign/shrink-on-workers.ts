@@ -15,6 +15,7 @@ import type { Task } from '../task.js';
 import { ReportBudget } from './report-budget.js';
 import { shellWord } from '../../../analysis/report/shell-words.js';
 import { commandLine } from '../../../analysis/report/reproduce.js';
+import { WorkerCount } from './worker-count.js';
 
 /** The limits of the shrinking that precedes a report. `shrink` continues from its result. */
 export const QUICK_SHRINK: ShrinkLimits = { runsMax: SHRINK_RUNS, isQuick: true };
@@ -43,7 +44,7 @@ async function confirmedShrink(
   task: Task,
   budget: ReportBudget,
 ): Promise<ShrinkState | null> {
-  const host = { ...reproHost(task), isOutOfTime: () => budget.isSpent('shrinking') };
+  const host = Object.assign(reproHost(task), { isOutOfTime: () => budget.isSpent('shrinking') });
   let smallest: ShrinkState | undefined;
   const progress = (state: ShrinkState): void => {
     if (smallest === undefined || sizeOf(state) <= sizeOf(smallest)) smallest = state;
@@ -113,19 +114,24 @@ export function noFailure(file: string, to: 'shrink' | 'explain' | 'set aside'):
   );
 }
 
-/** Returns a `ShrinkHost` that spreads candidate repros over the workers. */
-export function reproHost({ executor, workers, signal }: Task): ShrinkHost {
+/** Returns a `ShrinkHost` that spreads candidate repros over the workers. Do not copy `workers`, which grows. */
+export function reproHost(task: Task): ShrinkHost {
+  const { executor, signal } = task;
+  const count = new WorkerCount(task);
   return {
     run: async (repros) => {
+      const workers = count.forUnknownWork();
       const batches = Array.from({ length: Math.min(workers, repros.length) }, (_, share) =>
         repros.filter((__, i) => i % workers === share),
       );
-      const outcomes = await Promise.all(batches.map((share) => runBatch(share, executor)));
+      const outcomes = await Promise.all(batches.map((share) => count.timed(runBatch(share, executor))));
       return repros.map((_, i) => outcomes[i % workers]![Math.floor(i / workers)]!);
     },
     writeOut: (repro) => executor.submit({ kind: 'write-out', repro }),
     stopped: () => signal.aborted,
-    workers,
+    get workers() {
+      return count.forUnknownWork();
+    },
   };
 }
 

@@ -12,23 +12,28 @@ describe('the number of workers on 16 cores', () => {
     { seeds: 100, workers: 1 },
     { seeds: 1_000, workers: 5 },
     { seeds: Infinity, workers: 16 },
-  ])('is $workers at the start of $seeds seeds', ({ seeds, workers }) => {
-    expect(new WorkerCount(task, undefined).forSeeds(seeds)).toBe(workers);
+  ])('is 1 for the first 16 of $seeds seeds, and then $workers', async ({ seeds, workers }) => {
+    const count = new WorkerCount(task, () => 0);
+    await count.timed(Promise.resolve(Array.from({ length: 15 })));
+    expect(count.forSeeds(seeds + 16)).toBe(1);
+    await count.timed(Promise.resolve(['the 16th outcome']));
+    expect(count.forSeeds(seeds + 16)).toBe(workers);
   });
 
   it('gives each worker two seconds of the remaining seeds, once they are known to be slow', async () => {
     const now = vi.fn().mockReturnValueOnce(0).mockReturnValueOnce(2_000);
-    const count = new WorkerCount(task, undefined, now);
+    const count = new WorkerCount(task, now);
     await count.timed(Promise.resolve(['first outcome', 'second outcome']));
     expect(count.forSeeds(2 + 20)).toBe(10);
   });
 
-  it('is the number that the user has asked for', () => expect(new WorkerCount(task, 16).forSeeds(100)).toBe(16));
+  it('is the number that the user has asked for', () =>
+    expect(new WorkerCount({ ...task, areWorkersChosen: true }).forSeeds(100)).toBe(16));
 
   it('includes the threads that have started already', () => {
     const executor = new WorkerPool();
     vi.spyOn(executor, 'threads', 'get').mockReturnValue(4);
-    expect(new WorkerCount({ ...task, executor }, undefined).forSeeds(100)).toBe(4);
+    expect(new WorkerCount({ ...task, executor }).forSeeds(100)).toBe(4);
   });
 });
 

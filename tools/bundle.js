@@ -40,6 +40,8 @@ function packageEntries() {
     'harness/define-scenario': 'harness/schema/scenario.ts',
     'realms/program-factories': 'programs/web/program-factories.ts',
     'realms/realm-bridge': 'base/node/realm-bridge.ts',
+    // The launcher asks this module which loader the command can use.
+    'workers/self-contained': 'host/input/loading/self-contained.ts',
     'workers/worker': 'host/workers/pool/job-worker.ts',
     'workers/init-jobs': 'host/cli/init/worker-jobs.ts',
     'workers/check-worker': 'host/workers/pool/check-worker.ts',

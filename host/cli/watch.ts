@@ -2,9 +2,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { CheckError } from '../../checkers/check-error.js';
 import { UsageError } from '../../base/errors.js';
 import { codeVersion } from '../input/loading/code-version.js';
+import { isSelfContained } from '../input/loading/self-contained.js';
 import { programFiles } from '../input/loading/program-files.js';
 import { WorkerPool } from '../workers/pool/pool.js';
 import type { CommandContext } from './context.js';
+import { OptimizerTuning } from './optimizer-tuning.js';
 import { printInputError } from './print-input-error.js';
 
 /**
@@ -12,6 +14,8 @@ import { printInputError } from './print-input-error.js';
  * way of saving, on network and container file systems, and for an import that did not exist before.
  */
 const POLL_MS = 250;
+/** A cancelled round that takes longer to end is probably stuck in a handler, and loses its workers. */
+const STOPPING_MS_MAX = 1_000;
 
 /**
  * Calls `round`, and calls it again whenever the file, one of its programs or one of their relative imports changes,
@@ -25,10 +29,15 @@ export async function watch(
 ): Promise<void> {
   const { terminal, signal } = context;
   const ended = new AbortController();
+  const observer = new OptimizerTuning();
+  const newPool = (): WorkerPool =>
+    new WorkerPool({ onLog: (text) => terminal.err(text.replace(/\n$/, '')), observer });
+  let pool = newPool();
   let programs: readonly string[] = [];
   try {
     while (!signal.aborted) {
       const versions = new Map([[file, codeVersion(file)]]);
+      const wasSelfContained = isSelfContained(file);
       const changed = untilChanged(versions, AbortSignal.any([signal, ended.signal]));
       const watchedRound: typeof round = async (own) => {
         // If the scenario is invalid, the round will say so, and the programs that it last had are still watched.
@@ -36,13 +45,20 @@ export async function watch(
         for (const program of programs) versions.set(program, codeVersion(program));
         return round(own);
       };
-      if (await runRound(context, changed, watchedRound))
-        terminal.err(`watching ${file} for changes   (press Ctrl-C to stop)`);
+      const ending = await runRound({ terminal, pool }, changed, watchedRound);
+      if (ending === 'finished') terminal.err(`watching ${file} for changes   (press Ctrl-C to stop)`);
       await changed;
+      // A warm worker is much faster than a new one.
+      if (ending !== 'stuck' && wasSelfContained && isSelfContained(file)) pool.forgetScenarios();
+      else {
+        await pool.close();
+        pool = newPool();
+      }
       if (!signal.aborted) terminal.err(`\n${file} or a file that it imports has changed`);
     }
   } finally {
     ended.abort();
+    await pool.close();
   }
 }
 
@@ -52,29 +68,31 @@ async function untilChanged(versions: ReadonlyMap<string, string | undefined>, s
   while (!signal.aborted && [...versions].every(([file, version]) => codeVersion(file) === version));
 }
 
-/** @returns false if the round was cancelled */
 async function runRound(
-  { terminal }: CommandContext,
+  { terminal, pool }: Pick<CommandContext, 'terminal' | 'pool'>,
   changed: Promise<void>,
   round: (context: CommandContext) => Promise<unknown>,
-): Promise<boolean> {
-  // Workers cache the code that they have loaded, so each round needs new ones.
-  const pool = new WorkerPool({ onLog: (text) => terminal.err(text.replace(/\n$/, '')) });
+): Promise<'finished' | 'cancelled' | 'stuck'> {
   const cancel = new AbortController();
-  // Closing the pool also ends a handler that is stuck in a loop.
-  void changed.then(() => {
+  let hasEnded = false;
+  let isStuck = false;
+  void changed.then(async () => {
     cancel.abort();
-    return pool.close();
+    await sleep(STOPPING_MS_MAX, undefined, { ref: false });
+    if (hasEnded) return;
+    isStuck = true;
+    await pool.close();
   });
   try {
     await round({ terminal, pool, signal: cancel.signal });
   } catch (error) {
-    if (cancel.signal.aborted) return false;
-    if (!(error instanceof UsageError || error instanceof CheckError)) throw error;
-    printInputError(error, terminal);
+    const isInputError = error instanceof UsageError || error instanceof CheckError;
+    if (!cancel.signal.aborted && !isInputError) throw error;
+    if (!cancel.signal.aborted && isInputError) printInputError(error, terminal);
   } finally {
+    hasEnded = true;
     terminal.settle();
-    await pool.close();
   }
-  return !cancel.signal.aborted;
+  if (isStuck) return 'stuck';
+  return cancel.signal.aborted ? 'cancelled' : 'finished';
 }

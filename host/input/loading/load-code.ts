@@ -8,6 +8,7 @@ import type { Experiment, Scenario } from '../../../harness/index.js';
 import { bridgeToMainRealm } from '../../../base/node/from-main-realm.js';
 import { compileActivity, type CompiledScript } from '../../../base/node/tool-activity.js';
 import { ANSWER_EXPORT, withOwnInstances } from '../../../teaching/exercises/own-instances.js';
+import { activeLoader } from '../../workers/code-cache/active-loader.js';
 import { codeProblem } from './code-problem.js';
 import { compileCached } from './compile-cache.js';
 import { isFolder, shown, textIfReadable } from '../files/files.js';
@@ -132,7 +133,13 @@ function importer({ isCached, isCopy = false }: ImporterOptions): ReturnType<typ
   adaptToTestRunner();
   const modules = { ...packageModules, [DEFINING_ALIAS]: DEFINING_MODULE };
   const alias = Object.fromEntries(Object.entries(modules).map(([name, url]) => [name, fileURLToPath(url)]));
-  const options = { alias, moduleCache: false, fsCache: false, sourceMaps: true };
+  const options = {
+    alias,
+    virtualModules: fromScriptLoader(modules),
+    moduleCache: false,
+    fsCache: false,
+    sourceMaps: true,
+  };
   const compile = likeTsc(createJiti(import.meta.url, options).options.transform!, (key, compute) =>
     isCached ? compileCached(`${COMPILER_VERSION} ${key}`, compute) : compute(),
   );
@@ -149,6 +156,14 @@ function importer({ isCached, isCopy = false }: ImporterOptions): ReturnType<typ
       return { ...output, code };
     },
   });
+}
+
+/** With the script loader, a user's file must get the copy of the engine that this thread runs, and not Node's. */
+function fromScriptLoader(modules: Readonly<Record<string, URL>>): Record<string, unknown> {
+  const loader = activeLoader;
+  if (loader === undefined) return {};
+  const lazy = Object.entries(modules).map(([name, url]) => [name, { get: () => loader.load(url) }] as const);
+  return Object.defineProperties({}, Object.fromEntries(lazy));
 }
 
 /** jiti runs the code of a file as the body of a function. */

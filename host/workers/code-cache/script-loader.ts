@@ -23,7 +23,8 @@ const KNOWN_NODES = [20, 22, 24, 26];
  * Loads the bundle's ES modules as scripts, because only a script lets V8 cache the functions that it has compiled
  * during a run. Compiling takes a fifth of a short command.
  *
- * The modules are not those that `import` would give, so this thread must not load any code that imports splitbrain.
+ * The modules are not those that `import` would give, so Node must not import any code that uses splitbrain in this
+ * thread. The scenario loader passes these modules to the user's files that it evaluates itself.
  */
 export class ScriptLoader implements ActiveLoader {
   private readonly require = createRequire(import.meta.url);

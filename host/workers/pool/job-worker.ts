@@ -6,7 +6,7 @@ import { scenarioWarnings } from '../../input/loading/scenario-warnings.js';
 import { activeLoader } from '../code-cache/active-loader.js';
 import { watchAmbientCalls } from './ambient-calls.js';
 import { jobContext, runJob, type RunningJob } from './job-runner.js';
-import { SHARED, type WorkerMessage } from './jobs.js';
+import { FORGET_SCENARIOS, SHARED, type WorkerMessage } from './jobs.js';
 import { listenForLateHandlers } from './late-handlers.js';
 import { watchOwnCode } from './own-code-watch.js';
 import { restrictProcess } from './protocol-process.js';
@@ -34,7 +34,7 @@ function print(text: string): void {
 }
 
 // Capture the clock at start-up, because `verify` replaces the `performance` global with a getter that throws.
-const context = jobContext(progress, post, { now: performance.now.bind(performance) });
+let context = jobContext(progress, post, { now: performance.now.bind(performance) });
 
 Atomics.store(progress, SHARED.thread, threadId());
 hashActivity.subscribe(() => void Atomics.store(progress, SHARED.hashing, Atomics.load(progress, SHARED.steps) + 1));
@@ -48,7 +48,12 @@ listenForLateHandlers();
 // The default of 10 can be used up by the engine's frames between two functions of the protocol.
 Error.stackTraceLimit = 40;
 const recorder = new ReadRecorder((reads) => post({ type: 'reads', reads }));
-port.on('message', (job: RunningJob) => {
+port.on('message', (job: RunningJob | typeof FORGET_SCENARIOS) => {
+  if (job === FORGET_SCENARIOS) {
+    // Scenarios are cached for each loader.
+    context = { ...context, load: context.load.bind(undefined) };
+    return;
+  }
   printed.chars = 0;
   const targets = 'targets' in job ? job.targets : 'target' in job ? [job.target] : [];
   recorder.begin(targets);

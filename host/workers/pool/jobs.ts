@@ -450,3 +450,6 @@ export interface SerializedError {
   readonly hint?: string;
   readonly stack?: string;
 }
+
+/** Tells an idle thread that its scenarios' files have changed. */
+export const FORGET_SCENARIOS = 'forget-scenarios';

@@ -11,7 +11,15 @@ import type { InThreadRunner } from './in-thread-runner.js';
 import { isDebugged } from './is-debugged.js';
 import type { RunningJob } from './job-runner.js';
 import { JobWatchdog, POLL_MS } from './job-watchdog.js';
-import { budgetOf, SHARED, type SerializedError, type Job, type ResultOf, type WorkerMessage } from './jobs.js';
+import {
+  budgetOf,
+  SHARED,
+  FORGET_SCENARIOS,
+  type SerializedError,
+  type Job,
+  type ResultOf,
+  type WorkerMessage,
+} from './jobs.js';
 import { smallHeapError, startThread } from './start-thread.js';
 import { coverageIdOf } from '../code-coverage/measured-job.js';
 import { ConcurrencyLimit, isMachineLimit } from './concurrency-limit.js';
@@ -163,6 +171,10 @@ class WatchedWorker {
     worker.postMessage(job);
   }
 
+  forgetScenarios(): void {
+    this.worker?.postMessage(FORGET_SCENARIOS);
+  }
+
   async end(limitMs: number = STUCK_MS.idle): Promise<void> {
     const worker = this.worker;
     this.worker = null;
@@ -238,10 +250,11 @@ export class WorkerPool implements Executor {
   private readonly closing = new AbortController();
   private readonly state: PoolState;
   private readonly limit = new ConcurrencyLimit((text) => this.state.warn(text));
+  private readonly warnings = new Set<string>();
   private inThread: Promise<InThreadRunner> | undefined;
 
   constructor({ onLog = () => {}, observer, permitted }: WorkerPoolOptions = {}) {
-    const warnings = new Set<string>();
+    const { warnings } = this;
     const warn = (text: string): void => {
       if (!warnings.has(text)) onLog(`splitbrain: warning: ${text}\n`);
       warnings.add(text);
@@ -330,6 +343,18 @@ export class WorkerPool implements Executor {
     const { closed, warn } = this.state;
     this.inThread ??= import('./in-thread-runner.js').then((loaded) => new loaded.InThreadRunner(closed, warn));
     return (await this.inThread).run(job, options);
+  }
+
+  /**
+   * Makes later jobs load their scenarios again, in threads that stay warm. Only TypeScript and YAML files are then
+   * evaluated anew, because Node keeps the JavaScript modules that it has imported.
+   *
+   * @internal
+   */
+  forgetScenarios(): void {
+    this.warnings.clear();
+    this.inThread = undefined;
+    for (const worker of this.all) worker.forgetScenarios();
   }
 
   /**

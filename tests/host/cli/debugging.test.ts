@@ -111,11 +111,15 @@ describe('replay --break-at', () => {
   });
 });
 
-it('fuzz --watch reruns after a change to an import, with the failing seed first', async () => {
+// The workers stay for a TypeScript file, whereas Node would keep the first version of a JavaScript file.
+it.each([
+  { file: 'number.ts', specifier: './number.js' },
+  { file: 'number.mjs', specifier: './number.mjs' },
+])('fuzz --watch reruns after a change to $file, with the failing seed first', async ({ file, specifier }) => {
   const onTimer = "if (node.id === 'n1' && node.random.integer('roll', 0, 99) === UNLUCKY) throw new Error('unlucky');";
-  place.write('watched.ts', toyScenario({ outside: "import { UNLUCKY } from './number.js';", onTimer }));
+  place.write('watched.ts', toyScenario({ outside: `import { UNLUCKY } from '${specifier}';`, onTimer }));
   const edits = ['7; // again', '-1;'];
-  place.write('number.ts', 'export const UNLUCKY = 7;');
+  place.write(file, 'export const UNLUCKY = 7;');
   const child = place.start([
     'fuzz',
     'watched.ts',
@@ -134,7 +138,7 @@ it('fuzz --watch reruns after a change to an import, with the failing seed first
     totals.push(/<system-out>(.*?failed)/.exec(readFileSync(place.path('out.xml'), 'utf8'))![1]!);
     const edit = edits.shift();
     if (edit === undefined) child.kill('SIGINT');
-    else place.write('number.ts', `export const UNLUCKY = ${edit}`);
+    else place.write(file, `export const UNLUCKY = ${edit}`);
   });
   expect((await ended(child)).status).toBe(130);
   expect(totals).toEqual([expect.stringMatching(/^\d+ runs, 1 failed/), '1 run, 1 failed', '30 runs, 0 failed']);

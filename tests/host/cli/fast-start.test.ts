@@ -3,7 +3,8 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symli
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { toyScenario } from './workplace.js';
 
 // These tests damage the code and its cache, so they use a copy of the package, without sources.
 const root = fileURLToPath(new URL('../../../', import.meta.url));
@@ -70,6 +71,27 @@ describe.runIf([20, 22, 24, 26].includes(major))('the code cache', () => {
 
     for (const file of entries()) writeFileSync(file, readFileSync(file).fill(7, statSync(file).size - 50));
     expect(node(RUN)).toEqual(expected);
+  });
+
+  describe("with a user's scenario", () => {
+    const throwing = toyScenario({
+      outside: "import { LIMIT } from './limit.js';",
+      onTimer: 'throw new Error(LIMIT);',
+    });
+    const isCached = (): boolean => readdirSync(cache).some((name) => name.includes('-run-worker-'));
+    beforeEach(() => rmSync(cache, { recursive: true, force: true }));
+
+    it.each([
+      { file: 'limit.ts', usesCache: true },
+      { file: 'limit.js', usesCache: false },
+    ])("gives the result of Node's loader, if it imports $file", ({ file, usesCache }) => {
+      writeFileSync(join(copy, 'mine.ts'), throwing);
+      writeFileSync(join(copy, file), "export const LIMIT = 'too many';");
+      const run = ['bin/splitbrain.js', 'run', 'mine.ts'];
+      const expected = node(['--no-deprecation', ...run]);
+      expect(expected.stdout).toMatch(/too many[^]*mine\.ts:\d+/);
+      expect([node(run), isCached()]).toEqual([expected, usesCache]);
+    });
   });
 
   it('notices changed code, and a handler that never returns is still stopped and named', () => {

@@ -9,8 +9,8 @@ export interface OwnCodeHost {
    */
   enter(name: string): number;
   leave(before: number): void;
-  /** Maps a frame of compiled code to its source. */
-  locate(frame: StackFrame): StackFrame;
+  /** Maps a frame of compiled code to its source, if that can be done now. */
+  locate(frame: StackFrame): StackFrame | undefined;
 }
 
 let host: OwnCodeHost | undefined;
@@ -26,6 +26,6 @@ export function ownCodeHost(): OwnCodeHost | undefined {
 
 /** Returns the start of a message about a line of the user's code, such as `bank.ts:12:5: `. */
 export function positionPrefix(frame: StackFrame | undefined): string {
-  const source = frame && (host?.locate(frame) ?? frame);
+  const source = frame && host !== undefined ? host.locate(frame) : frame;
   return source === undefined ? '' : `${source.file}:${source.line}:${source.column}: `;
 }

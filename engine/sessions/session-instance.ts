@@ -1,4 +1,4 @@
-import { textOfThrown, UsageError } from '../../base/errors.js';
+import { textOfThrown, UsageError, ProtocolFault } from '../../base/errors.js';
 import { ownCodeHost, positionPrefix } from '../../base/own-code-host.js';
 import { framesOf, isInPackage } from '../../base/stack-frames.js';
 import { clone } from '../content/clone.js';
@@ -97,6 +97,7 @@ export class SessionInstance {
       if (thrown instanceof Misuse) throw this.mistake(thrown.message, undefined, thrown);
       if (thrown instanceof SourceFailure) throw thrown.cause;
       if (thrown instanceof UsageError) throw thrown;
+      if (thrown instanceof ProtocolFault) throw this.mistake(`breaks a rule: ${thrown.message}`, PURITY_HINT, thrown);
       throw this.mistake(`throws ${textOfThrown(thrown)}`, THROW_HINT, thrown);
     } finally {
       this.source = null;
@@ -187,6 +188,7 @@ export class SessionInstance {
   }
 }
 
+export const PURITY_HINT = 'use client.random, and neither Math.random, the real clock nor variables outside the session';
 const THROW_HINT = 'a session cannot report a violation; put such a rule in the check of the scenario';
 const GENERATOR_HINT = 'write *session(client) { … } without async, and yield* in place of await';
 

@@ -5,7 +5,7 @@ import type { RequestOutcome } from '../protocol/ports.js';
 import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 import { KEY_LABEL, UNIQUE_LABEL, type DrawSource } from './session-draw.js';
-import { SessionInstance, type SessionContext, type SessionRequest } from './session-instance.js';
+import { SessionInstance, type SessionContext, type SessionRequest, PURITY_HINT } from './session-instance.js';
 import type { SessionChoices } from './session.js';
 
 /**
@@ -101,7 +101,7 @@ function repeat(instance: SessionInstance, { previous, drawn, yielded }: Session
 function impure(instance: SessionInstance): UsageError {
   return instance.mistake(
     'took another course when it was run again with the same choices and outcomes',
-    'use client.random, and neither Math.random, the real clock nor variables outside the session',
+    PURITY_HINT,
   );
 }
 

@@ -66,7 +66,7 @@ export const clients = z.strictObject({
     )
     .describe('The operations that clients choose from at random'),
   session: z
-    .literal(true, 'expected a generator function, which only a scenario in TypeScript or JavaScript can have')
+    .literal(true)
     .optional()
     .describe("In the plan of a repro: the clients run the scenario's session, in place of operations"),
   keys,

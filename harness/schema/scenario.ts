@@ -247,13 +247,13 @@ function checkedScenario(
   asGiven: ScenarioInput,
   parts: Pick<Scenario, 'protocol' | 'isBuiltIn' | 'session'> & Optional<ScenarioParts>,
 ): Scenario {
-  const { input: plain, session } = withoutSessionCode(asGiven, parts.session);
+  const { input: plain, session, problems: ofSession } = withoutSessionCode(asGiven, parts.session);
   const { data: input, problems: ofFiles } = withCheckFiles(plain, parts.codeFiles);
   const selectors = versionSelectorsIn(input).map((path) => ({
     path: path.split('.'),
     message: SELECTOR_UPGRADE_STEP,
   }));
-  const early = [...selectors, ...ofFiles];
+  const early = [...selectors, ...ofSession, ...ofFiles];
   const parsed = early.length > 0 ? { problems: early } : parseWith(scenarioSchema, input);
   if ('problems' in parsed) throw new ScenarioError(parts.file ?? nameOf(input), parsed.problems);
   const given = withGivenState(withSelfCheck(withSetupTime(parsed.data as ScenarioData)), parts.protocol);

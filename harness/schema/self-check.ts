@@ -23,6 +23,8 @@ export function selfCheckProblems(data: ScenarioData, protocol: AnyProtocol, nod
     return [at('model', 'self needs programs, a client file and clients, and does not support parts')];
   if (clients.retry === true || data.history === 'measured')
     return [at('model', 'self cannot be combined with clients.retry or history: measured')];
+  if (requestsOf(clients.operations).some(({ target }) => target !== undefined))
+    return [at('model', 'self chooses the node of each request; remove the targets of clients.operations')];
   const { consistency } = selfCheck as { readonly consistency?: string };
   if (consistency !== 'linearizable')
     return [at('consistency', `expected linearizable with model: self, got ${consistency}`)];

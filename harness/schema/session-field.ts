@@ -1,6 +1,6 @@
-import { isRecord } from '../../base/objects.js';
+import { isRecord, type UnknownRecord } from '../../base/objects.js';
 import type { ClientSession } from '../../engine/index.js';
-import type { Problem } from '../fields/problems.js';
+import { type Problem, excerpt } from '../fields/problems.js';
 import type { ScenarioData } from './schema.js';
 
 const PATH = ['clients', 'session'];
@@ -14,11 +14,16 @@ const PATH = ['clients', 'session'];
 export function withoutSessionCode<Input extends { readonly clients?: unknown }>(
   input: Input,
   known: ClientSession | undefined,
-): { readonly input: Input; readonly session: ClientSession | undefined } {
-  const clients = input?.clients;
-  if (!isRecord(clients) || typeof clients['session'] !== 'function') return { input, session: known };
-  const plain = { ...clients, operations: clients['operations'] ?? [], session: true };
-  return { input: { ...input, clients: plain }, session: clients['session'] as ClientSession };
+): { readonly input: Input; readonly session: ClientSession | undefined; readonly problems: Problem[] } {
+  const clients: UnknownRecord = isRecord(input?.clients) ? input.clients : {};
+  const { session, operations = [] } = clients;
+  if (session === undefined || session === true) return { input, session: known, problems: [] };
+  if (typeof session !== 'function') {
+    const message = `expected a generator function, which YAML cannot hold, got ${excerpt(session)}`;
+    return { input, session: known, problems: [{ path: PATH, message }] };
+  }
+  const plain = { ...input, clients: { ...clients, operations, session: true } };
+  return { input: plain, session: session as ClientSession, problems: [] };
 }
 
 /** Validates `clients.session`, and the entries of the script that refer to it. */

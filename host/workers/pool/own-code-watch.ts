@@ -2,6 +2,7 @@ import { setOwnCodeHost } from '../../../base/own-code-host.js';
 import { locateFrame } from '../../input/loading/user-sources.js';
 import { SHARED } from './jobs.js';
 import { SESSION_CODE } from '../../../engine/sessions/session-instance.js';
+import { unlessProtocolFails } from '../../../base/errors.js';
 
 let running: string | undefined;
 
@@ -28,6 +29,7 @@ export function watchOwnCode(progress: Int32Array, keyOf: (name: string) => numb
       progress[SHARED.handler] = before;
       running = undefined;
     },
-    locate: locateFrame,
+    // During a run of `verify`, files cannot be read.
+    locate: (frame) => unlessProtocolFails(() => locateFrame(frame)),
   });
 }

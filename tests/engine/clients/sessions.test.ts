@@ -171,7 +171,12 @@ describe('the target of an operation', () => {
   });
 
   it('goes round its list after a redirect', () => {
-    expect(answerers({ request: 'onlyAtN3', target: ['n3', 'n1', 'n2'] })).toEqual(new Set(['onlyAtN3 n3']));
+    const operations = [{ request: 'onlyAtN3', target: ['n1', 'n2'] }];
+    const { trace } = runQuiet(configOf({ operations, operationsMax: 1, timeout: ms(300) }, { trace: 'events' }));
+    const asked = [...trace!.events(['send'])].filter(({ node }) => node === 'c1').map(({ peer }) => peer);
+    const [first, second] = asked;
+    expect(new Set([first, second])).toEqual(new Set(['n1', 'n2']));
+    expect(asked.slice(0, 4)).toEqual([first, second, first, second]);
   });
 });
 

@@ -5,9 +5,10 @@ import { fuzzSeed } from '../../../analysis/search/index.js';
 import { runs, workloads } from '../../../host/api/fast-check.js';
 import { fails, reproOfRun } from '../../../host/api/test-support/one-run.js';
 import { expectHolds, ScenarioFailure, type OneRun } from '../../../host/api/testing.js';
-import type { Scenario } from '../../../harness/index.js';
+import { type Scenario, defineScenario } from '../../../harness/index.js';
 import { catalogue, scenarioNamed } from '../../../scenarios/index.js';
 import { store } from './stores.js';
+import type { SessionClient } from '../../../engine/index.js';
 
 /** Counts the faults and operations in a run. */
 function sizeOf({ plan }: Pick<OneRun, 'plan'>): number {
@@ -20,6 +21,19 @@ describe('runs', () => {
       fc.property(runs(store), (run) => expectHolds(store, run)),
       { seed: 1, numRuns: 20 },
     );
+  });
+
+  it('keep the targets of operations, and are refused for a session', () => {
+    const withClients = (clients: object): Scenario =>
+      defineScenario({ ...store.input, protocol: store.protocol, clients: { count: 1, ...clients } });
+    const targeted = withClients({ operations: [{ request: 'read', target: 'n2' }] });
+    expect(fc.sample(workloads(targeted, { min: 1, max: 1 }), 1).flat()).toMatchObject([{ target: 'n2' }]);
+    const coded = withClients({
+      *session(client: SessionClient) {
+        yield* client.request('read', { key: client.key });
+      },
+    });
+    expect(() => runs(coded)).toThrow('its session makes them');
   });
 
   it('are valid for every scenario in the catalogue', () => {

@@ -66,13 +66,19 @@ function withFile(repro: string, file: string): string {
   return place.write(`.splitbrain/for-${file}.json`, JSON.stringify({ ...JSON.parse(read(repro)), file }));
 }
 
+/** Five runs are too few to confirm a fix, so the result is undecided. */
+async function expectPassWithFixedClient(repro: string): Promise<void> {
+  const screen = await expectStatus(3, 'replay', withFile(repro, 'fence.ts'), '--runs', '5');
+  expect(screen).toContain('there is no violation of No Lost Update in the saved run');
+}
+
 describe('fuzz', () => {
   it('passes the correct system, also on two workers', async () => {
     await expectStatus(0, 'fuzz', 'fence.ts', '--runs', '30', '--workers', '2');
     await expectStatus(0, 'verify', 'fence.ts');
   });
 
-  it('shrinks a failure to two whole sessions, and confirms the fix of the client', async () => {
+  it('shrinks a failure to two whole sessions, and no longer fails with the fixed client', async () => {
     place.write('unfenced.ts', fenceFile(UNFENCED_INCREMENT));
     expect(await expectStatus(1, 'fuzz', 'unfenced.ts')).toContain(LOST_UPDATE);
     const repro = latestRepro();
@@ -81,17 +87,23 @@ describe('fuzz', () => {
     expect(requests.toSorted()).toEqual(['acquire', 'acquire', 'read', 'read', 'write', 'write']);
     expect(await expectStatus(1, 'replay', repro)).toContain(LOST_UPDATE);
     expect((await place.run(['explain', repro])).stdout).toMatch(/c\d's session sends write to store/);
-    expect(await expectStatus(0, 'replay', withFile(repro, 'fence.ts'))).toContain('the failure is gone');
+    await expectPassWithFixedClient(repro);
   });
 
-  it('sends the requests to the parts that the session names', async () => {
+  it('confirms the fix of the client with a whole search', NIGHTLY, async () => {
+    place.write('unfenced.ts', fenceFile(UNFENCED_INCREMENT));
+    await expectStatus(1, 'fuzz', 'unfenced.ts');
+    expect(await expectStatus(0, 'replay', withFile(latestRepro(), 'fence.ts'))).toContain('the failure is gone');
+  });
+
+  it('sends the requests to the parts that the session names', NIGHTLY, async () => {
     place.write('parts.ts', PARTS);
     await expectStatus(0, 'fuzz', 'parts.ts', '--runs', '20');
     expect(await expectStatus(1, 'fuzz', 'parts.ts', '--bug', 'ignores-tokens')).toContain('shrunk to');
     await expectStatus(1, 'replay', latestRepro());
   });
 
-  it('finds a request that is never served again, and keeps the session in the repro', async () => {
+  it('finds a request that is never served again, and keeps the session in the repro', NIGHTLY, async () => {
     expect(await expectStatus(1, 'fuzz', 'fence.ts', '--bug', 'stays-closed')).toContain('write');
     expect((JSON.parse(read(latestRepro())) as Repro).plan!.clients).toMatchObject({ session: true });
     await expectStatus(1, 'replay', latestRepro());
@@ -125,7 +137,7 @@ describe('explore', () => {
     expect(await expectStatus(1, 'explore', 'unfenced.ts', ...TWO_INCREMENTS)).toContain(LOST_UPDATE);
     const repro = latestRepro();
     expect(await expectStatus(1, 'replay', repro)).toContain(LOST_UPDATE);
-    expect((await place.run(['replay', withFile(repro, 'fence.ts')])).status).not.toBe(1);
+    await expectPassWithFixedClient(repro);
   });
 });
 
@@ -172,6 +184,18 @@ describe('a mistake', () => {
     place.write(`${name}.ts`, text);
     expect(await place.refusal(['run', `${name}.ts`])).toMatch(new RegExp(message));
     expect(await place.refusal(['fuzz', `${name}.ts`])).toMatch(new RegExp(message));
+  });
+
+  it('is refused by verify and explore too', async () => {
+    place.write('impure.ts', fenceFile(`Math.random(); ${INCREMENT}`));
+    for (const command of ['verify', 'explore'])
+      expect(await place.refusal([command, 'impure.ts'])).toMatch(/Math.random[^]*use client.random/);
+  });
+
+  it('is refused in YAML', async () => {
+    const fields = { name: 'a', summary: 'A test.', protocol: './fence.ts', nodes: 2, until: '1s' };
+    place.write('session.yaml', JSON.stringify({ ...fields, clients: { count: 1, session: './fence.ts' } }));
+    expect(await place.refusal(['run', 'session.yaml'])).toContain('which YAML cannot hold');
   });
 
   it('ends a session that never yields', NIGHTLY, () => {

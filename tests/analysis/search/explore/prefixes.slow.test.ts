@@ -63,6 +63,12 @@ const generating = (operations: object[], more: object = {}) => ({
   clients: { count: 1, think: '5ms', target: 'random', operations, ...more },
 });
 
+function* opensAndCloses(client) {
+  const opened = yield* client.request('open', { key: client.key, id: client.unique() }, { target: client.nodes });
+  yield* client.sleep(client.random.integer('pause', 0, 9_000));
+  if (opened.outcome === 'ok') yield* client.request('close', { key: client.key, token: opened.value.token });
+}
+
 /** Each workload, and the interventions of its run. */
 const CASES: Record<string, { interventions?: object[] } & Record<string, unknown>> = {
   'a script whose entries are queued': {
@@ -104,6 +110,11 @@ const CASES: Record<string, { interventions?: object[] } & Record<string, unknow
     ],
     { keys: 5 },
   ),
+  'a session': generating([], { session: opensAndCloses, keys: 5 }),
+  'a script of a session': {
+    ...generating([], { session: opensAndCloses, stop: 0 }),
+    script: ['open', 'close'].map((request) => ({ at: 0, client: 'c1', request, session: {} })),
+  },
   'a value that was seen': generating([
     { request: 'write', times: 1 },
     { request: 'check', args: { key: '$key', seen: '$seen' } },

@@ -95,6 +95,9 @@ describe('a request goes to the same nodes as in the engine', () => {
     { target: 'sticky', operations: moves, nodes: ['n1', 'n2'] },
     { target: 'pinned', count: 1, operations: moves, nodes: ['n1', 'n3'] },
     { target: { nodes: 'west' }, operations: moves, nodes: ['n1', 'n2'] },
+    { target: 'sticky', operations: [{ request: 'ask', target: 'n3' }], nodes: ['n3'] },
+    { target: { nodes: 'boss' }, operations: [{ request: 'ask', target: ['n2', 'n3'] }], nodes: ['n2', 'n3'] },
+    { target: 'leader', operations: [{ request: 'move', target: ['n1', 'n2'] }], nodes: ['n1', 'n2'] },
   ])('with %j', ({ nodes, ...more }) => {
     expectSameRequests({ zones, ...clients(more) }, (node) => node, nodes);
   });
@@ -144,6 +147,24 @@ describe('clients send the same requests as in the engine', () => {
     const fields = atFirstNode([{ request: 'ask', args: { key: 'a', value: 7 }, then, times: 1 }], { count: 1 });
     const requests = ['ask {"key":"a","value":7}', 'tell {"key":"a","value":7}', 'tell {"key":"b","value":null}'];
     expectSameRequests(fields, withArguments, requests, { requests: 3, clients: 1 });
+  });
+
+  it('from a session, with each choice, target and reply', () => {
+    function* session(client) {
+      const target = client.id === 'c1' ? ['n1', 'n2'] : 'n3';
+      const asked = yield* client.request('ask', { key: client.key }, { target });
+      if (asked.outcome !== 'ok' || client.random.chance('quit', 0.5)) return;
+      yield* client.request('tell', { id: asked.value.id }, { target: 'n1' });
+    }
+    const described: Describe = (node, { client, name, args }) => `${client} ${node} ${name} ${args}`;
+    expectSameRequests(clients({ operations: [], session }), described, [
+      'c1 n1 ask {"key":"x"}',
+      'c1 n1 tell {"id":"n1-x"}',
+      'c1 n1 tell {"id":"n2-x"}',
+      'c1 n2 ask {"key":"x"}',
+      'c2 n1 tell {"id":"n3-x"}',
+      'c2 n3 ask {"key":"x"}',
+    ]);
   });
 
   it('if only some clients may choose an operation', () => {

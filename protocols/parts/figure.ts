@@ -33,6 +33,8 @@ export interface FigureCell {
    * colour.
    */
   readonly group?: string | number;
+  /** Replaces the group in the Stage's small print, if captions call the cell by another name, such as a zxid. */
+  readonly name?: string;
   /** True for something irreversible (committed, chosen or acknowledged), which is drawn with a solid border. */
   readonly isFinal?: boolean;
 }

@@ -33,7 +33,7 @@ export function leaderCaption(step: RaftStep): LogCaption {
   const added = addedEntries(step);
   if (step.timer === 'heartbeat' && added[0]?.command.op === 'noop')
     return {
-      caption: `The new leader ${id} appends ${entriesPhrase(added)}, and sends it to the followers`,
+      caption: `The new leader ${id} appends ${entriesPhrase(added)}, and ${deliveryOf(step, added[0])}`,
       entry: added[0].index,
     };
   if (request === undefined) return undefined;
@@ -83,10 +83,21 @@ function overruledText({ after, nodes }: RaftStep, committed: readonly Entry[]):
   return `The older ${entriesPhrase([overruled])} on ${holders} can now never be committed`;
 }
 
-function appendCaption({ id, before }: RaftStep, added: Entry, entries: string): DetailedCaption {
+/** A new entry waits for its batch, and for each follower's reply if `pipelineMax` messages are on their way to it. */
+function deliveryOf({ id, sent, nodes }: RaftStep, { index }: Entry): string {
+  const receivers = sent
+    .filter((message) => message.type === 'AppendEntries' && message.entries.some((entry) => entry.index === index))
+    .map(({ receiver }) => receiver);
+  if (receivers.length === 0) return 'will send it with its next messages';
+  const isToAll = nodes.every((node) => node.id === id || receivers.includes(node.id));
+  return `sends it to ${isToAll ? 'the followers' : listed(receivers)}`;
+}
+
+function appendCaption(step: RaftStep, added: Entry, entries: string): DetailedCaption {
+  const { id, before } = step;
   const original = before.durable.log.find((entry) => isSameRequest(entry, added));
   if (original === undefined)
-    return { caption: `${id} appends ${entries} to its log and sends it to the followers`, entry: added.index };
+    return { caption: `${id} appends ${entries} to its log and ${deliveryOf(step, added)}`, entry: added.index };
   const caption = `The retry becomes ${entries} at ${id}. Entry ${original.index} is the same request, so it takes effect only once`;
   return { caption, entry: original.index };
 }

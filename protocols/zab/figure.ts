@@ -1,9 +1,10 @@
 import type { DeepReadonly } from '../../engine/index.js';
 import { commandText, type FigureOf } from '../parts/figure.js';
 import type { Zab, ZabVolatile } from './shape.js';
+import { showZxid } from './zxid.js';
 
 /**
- * Shows a node's phase, its accepted and current epochs, and its history with each transaction's epoch. Delivered
+ * Shows a node's phase, its accepted and current epochs, and its history with each transaction's zxid. Delivered
  * transactions have a solid border.
  */
 export const zabFigure: FigureOf<Zab> = ({ durable, volatile }) => {
@@ -11,6 +12,7 @@ export const zabFigure: FigureOf<Zab> = ({ durable, volatile }) => {
   const cells = history.txns.map(({ zxid, command }, offset) => ({
     text: commandText(command),
     group: zxid.epoch,
+    name: showZxid(zxid),
     isFinal: volatile !== null && history.first + offset <= volatile.delivered,
   }));
   return {

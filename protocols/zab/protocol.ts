@@ -161,7 +161,8 @@ export const zab = defineProtocol<Zab>({
   role: ({ durable, volatile: { state, phase, epoch } }) => {
     if (state === 'looking') return { name: 'looking', term: durable.acceptedEpoch };
     if (state === 'following') return { name: 'follower', term: durable.acceptedEpoch };
-    return { name: phase === 'broadcast' ? 'leader' : 'prospective', term: epoch };
+    // Until a majority has reported its epochs, the leader has not chosen the new one.
+    return { name: phase === 'broadcast' ? 'leader' : 'prospective', term: epoch || durable.acceptedEpoch };
   },
   position: ({ volatile }) => volatile.delivered,
   exploration: {

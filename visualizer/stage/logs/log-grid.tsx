@@ -184,7 +184,7 @@ function Cell(props: {
   readonly isFolded?: boolean;
 }): JSX.Element {
   const { cell, endsCommitted = false, isConflict = false, isFolded = false } = props;
-  const { text, group, isFinal = false } = cell;
+  const { text, group, name, isFinal = false } = cell;
   const classes = [
     `group-${colourOf(group)}`,
     isFinal && 'is-final',
@@ -196,7 +196,7 @@ function Cell(props: {
   const isBare = text === '' || isFolded;
   return (
     <li class={classes.filter(Boolean).join(' ')} title={group === undefined ? text : `${text} (${group})`}>
-      {group !== undefined && !isBare && <small>{group}</small>}
+      {group !== undefined && !isBare && <small>{name === undefined || name === text ? group : name}</small>}
       {isBare ? <strong>{text || group}</strong> : <span>{text}</span>}
     </li>
   );

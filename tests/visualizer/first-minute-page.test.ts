@@ -57,6 +57,14 @@ describe.skipIf(browserMissing)('the first minute', () => {
     await page.keyboard.press('Escape');
   });
 
+  it('shows the crash of the leader to a visitor who only watches', async () => {
+    await follow(page, '#scenario=raft/intro&view=stage&at=279000');
+    await page.getByRole('button', { name: 'Play' }).click();
+    await page.locator('.stage-caption', { hasText: 'n1 crashes' }).waitFor({ timeout: 40_000 });
+    await page.getByRole('button', { name: 'Pause' }).click();
+    expect(await page.getByRole('button', { name: 'the leader fails' }).getAttribute('aria-pressed')).toBe('true');
+  });
+
   it('keeps the log of a crashed node readable', async () => {
     await follow(page, stateLink('a: 1:x=1 2:x=2 3:x=3, down', 'b: 1 2 3', 'c: 1'));
     expect(await violationsInBothThemes(page, '.log-grid')).toEqual([]);

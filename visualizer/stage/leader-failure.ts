@@ -1,22 +1,57 @@
 import { useLayoutEffect } from 'preact/hooks';
-import { useRun } from '../view/view-context.js';
+import { captionsOf } from '../../analysis/report/model/captions/captions.js';
+import { useRun, type ViewContext } from '../view/view-context.js';
+import { stopsOf } from '../playback/caption-keys.js';
 import { withLeaderFailure } from '../playback/with-leader-failure.js';
 
-/** Lets the presenter's key continue an introduction in which nothing fails, on a branch in which the leader does. */
+const LABEL = 'the leader fails';
+
+/** Continues an introduction in which nothing fails, on a branch in which the leader does. */
 export function LeaderFailure(): null {
   const view = useRun();
   useLayoutEffect(() => {
-    const { model, player, live } = view;
-    player.sequel.value = () => {
-      // The crash must follow the events of the present instant, which the audience has seen.
-      const time = Math.floor(player.now.value) + 1;
-      const repro = withLeaderFailure(model, time);
-      if (live === null || repro === null) return false;
-      player.waitAt({ time });
-      void live.vary(repro, 'the leader fails');
-      return true;
+    const { player } = view;
+    player.sequel.value = () => failLeader(view, player.now.value, (time) => player.waitAt({ time }));
+    const stopWatching = watchPlayback(view);
+    return () => {
+      player.sequel.value = null;
+      stopWatching();
     };
-    return () => void (player.sequel.value = null);
   }, [view]);
   return null;
+}
+
+/**
+ * Opens the branch in which the leader crashes just after `seenUntil`, if the run allows one.
+ *
+ * @param prepare called with the time of the crash
+ */
+function failLeader({ model, live }: ViewContext, seenUntil: number, prepare: (time: number) => void): boolean {
+  // The crash must follow the events of that instant, which the audience has seen.
+  const time = Math.floor(seenUntil) + 1;
+  const repro = withLeaderFailure(model, time);
+  if (live === null || repro === null) return false;
+  prepare(time);
+  void live.vary(repro, LABEL);
+  return true;
+}
+
+/** Lets automatic playback branch where the presenter's key would. A viewer who returns to the original run stays there. */
+function watchPlayback(view: ViewContext): () => void {
+  const { model, player, live } = view;
+  const hasBranched = (): boolean => live?.branches.peek().some(({ label }) => label === LABEL) === true;
+  if (withLeaderFailure(model, 0) === null) return () => {};
+  // The last stop is the conclusion.
+  const caption = captionsOf(model)
+    .filter(({ isStop }) => isStop)
+    .at(-2);
+  if (caption === undefined) return () => {};
+  const { time: lastStop } = stopsOf(view).after(caption.at - 1, 0);
+  let before = player.now.peek();
+  return player.now.subscribe((now) => {
+    const hasPassed = before <= lastStop && lastStop < now;
+    const isPlaying = player.playing.peek() && player.approach.peek() === null;
+    before = now;
+    if (hasPassed && isPlaying && !hasBranched()) failLeader(view, lastStop, () => player.seek(lastStop));
+  });
 }

@@ -298,7 +298,7 @@ export class ManualActions {
     const { kernel } = this.system;
     this.laterTime('delay a message', until);
     if (message.entry === null) return heldByFaultReason(message);
-    this.record('delay', message, `arrives at ${formatDuration(until)}`);
+    this.record(until < message.time! ? 'hasten' : 'delay', message, `arrives at ${formatDuration(until)}`);
     for (const one of this.inOrder(message)) {
       const time = one === message ? until : Math.max(until, one.time!);
       kernel.queue.push(time, kernel.pending.detach(one.entry!));
@@ -330,7 +330,7 @@ export class ManualActions {
     return same.reduce((first, one) => (one.number < first.number ? one : first));
   }
 
-  private record(kind: HandAction['do'], message: MessageInFlight, what: string): void {
+  private record(kind: HandAction['do'] | 'hasten', message: MessageInFlight, what: string): void {
     const { faults, kernel } = this.system;
     const { name, type, from, to } = message;
     faults.recordManualAction(kind, `${name} ${what}`, [from, to], {

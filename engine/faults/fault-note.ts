@@ -20,7 +20,7 @@ export interface FaultNote {
   readonly action?: FaultDetails;
   /** In place of `action`: the description of a manual action that is not a fault, such as delivering a message. */
   readonly manual?: string;
-  /** With `manual`: the action's `do`, such as `delay`. */
+  /** With `manual`: the action's `do`, such as `delay`. A delay to an earlier time is `hasten`. */
   readonly manualKind?: string;
   /** With `manual`: the message to which the action applies, if there is one. */
   readonly message?: readonly [type: string, from: string, to: string];

@@ -41,11 +41,12 @@ function ringInWords(nodes: readonly string[]): string {
 }
 
 const MESSAGE_ACTIONS = new Map([
-  ['deliver', 'delivered at once'],
-  ['lose', 'dropped'],
-  ['sever', 'dropped by breaking its connection'],
-  ['double', 'duplicated'],
-  ['delay', 'delayed'],
+  ['deliver', 'is delivered at once'],
+  ['lose', 'is dropped'],
+  ['sever', 'is dropped by breaking its connection'],
+  ['double', 'is duplicated'],
+  ['delay', 'is delayed'],
+  ['hasten', 'arrives earlier'],
 ]);
 
 /** Describes a manual action on a message. Its sentence in the trace uses the engine's notation, such as `n1>n2 Vote#1`. */
@@ -53,7 +54,7 @@ export function messageActionText({ manualKind = '', message }: FaultNote): stri
   if (message === undefined) return undefined;
   const [type, from, to] = message;
   const outcome = MESSAGE_ACTIONS.get(manualKind);
-  return outcome && `${type.replace(/^(request|reply):(.*)/, '$1 “$2”')} from ${from} to ${to} is ${outcome}`;
+  return outcome && `${type.replace(/^(request|reply):(.*)/, '$1 “$2”')} from ${from} to ${to} ${outcome}`;
 }
 
 /** The sentences of skipped faults are part of the digest, so they are reworded for display. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { captionAt } from '../../../analysis/report/model/captions/captions.js';
 import { nodeFacts } from '../../../analysis/report/model/node-summary.js';
-import { HEAL } from '../../../visualizer/interactive/manual-actions.js';
+import { HEAL, senderOf } from '../../../visualizer/interactive/manual-actions.js';
 import { Lecture } from './lecture.js';
 
 const open = (scenario: string): Lecture => Lecture.open(`#scenario=${scenario}`);
@@ -64,4 +64,15 @@ describe('Bully', () => {
 
 it('has no note about the alternative partition of Figure 8', () => {
   expect(open('raft/bug-figure-8&bug=commits-old-term-entries').model.record.notes).toEqual([]);
+});
+
+it.each([
+  [-5_000, 'The RequestVote from n1 to n2 arrives earlier.'],
+  [5_000, 'The RequestVote from n1 to n2 is delayed.'],
+])('describes a message whose arrival is moved by %i µs', (shift, caption) => {
+  const stop = open('raft/intro').skipTo('is asking for votes');
+  const leg = stop.inFlight.find(({ to }) => to === 'n2')!;
+  const until = stop.model.timeOf(leg.endedAt) + shift;
+  const moved = stop.act({ do: 'delay', sentBy: senderOf(stop.model, leg).id, until });
+  expect(captionOf(moved)).toBe(caption);
 });

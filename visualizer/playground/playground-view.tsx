@@ -204,7 +204,12 @@ async function testAllGoals({ exercise, work }: PlaygroundProps, onThrow: (error
         draft[goal] = { reached, missed };
       });
     // The goal is not reached before its last run has been repeated.
-    const missed = await one.grade(run, exercise.seeds, (passed) => passed < exercise.seeds && show(passed, null));
+    const missed = await one
+      .grade(run, exercise.seeds, (passed) => passed < exercise.seeds && show(passed, null))
+      .catch((error: unknown) => {
+        results.value = results.value.slice(0, goal);
+        throw error;
+      });
     show(missed === null ? exercise.seeds : 0, missed);
     if (missed === null || missed.thrownAt === null || hasThrown) continue;
     hasThrown = true;

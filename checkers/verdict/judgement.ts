@@ -64,6 +64,8 @@ export interface Breach {
     readonly key?: Value;
     /** The operations involved, identified by the `index` of their invocation. */
     readonly operations: readonly number[];
+    /** If `operations` has only the one that fits nowhere: the other operations of the counterexample. */
+    readonly others?: readonly number[];
     readonly explanation?: string;
   };
 }

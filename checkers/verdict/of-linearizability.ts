@@ -53,7 +53,10 @@ function violationOf({ key, evidence }: LinearizabilityResult['keys'][number]): 
     evidence: {
       ...(key !== undefined && { key }),
       operations: evidence === undefined ? [] : [evidence.fitsNowhere],
-      ...(evidence !== undefined && { explanation: evidence.why }),
+      ...(evidence !== undefined && {
+        others: evidence.part.flatMap((one) => (one === shown ? [] : one.id)),
+        explanation: evidence.why,
+      }),
     },
   };
 }

@@ -125,13 +125,15 @@ export function boundaryViolations(
   return boundaries.flatMap(({ part, copy, history, judgement }) =>
     (judgement?.breaches ?? []).map((violation) => {
       const time = timeOfViolation(violation, history);
+      // The page would look for these operations in the clients' history.
+      const { others: _, ...evidence } = violation.evidence;
       return {
         kind: breachKind(check, judgement!, violation.property, result),
         property: qualified(part, violation.property),
         message: `at the boundary of ${copy}: ${violation.message}`,
         ...(time !== undefined && { time }),
         part,
-        evidence: { ...violation.evidence, operations: [], copy, calls: violation.evidence.operations },
+        evidence: { ...evidence, operations: [], copy, calls: evidence.operations },
       };
     }),
   );

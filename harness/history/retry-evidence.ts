@@ -69,7 +69,11 @@ export function judgeWithResends(
   const breaches = judgement.breaches.map(({ at, evidence, ...breach }) => ({
     ...breach,
     at: at === undefined ? at : recorded(at),
-    evidence: { ...evidence, operations: [...new Set(evidence.operations.map(recorded))] },
+    evidence: {
+      ...evidence,
+      operations: [...new Set(evidence.operations.map(recorded))],
+      ...(evidence.others && { others: evidence.others.map(recorded) }),
+    },
   }));
   return { ...judgement, breaches };
 }

@@ -27,6 +27,8 @@ export interface OperationBar {
   readonly outcome: OperationSpan['outcome'];
   /** True if the operation is part of the evidence for a violation. */
   readonly isMarked: boolean;
+  /** True for the marked operation that fits nowhere. */
+  readonly isInconsistent: boolean;
   readonly x0: number;
   readonly x1: number;
   /** The x coordinate of the next bar in the row, or of the right edge. */
@@ -38,20 +40,18 @@ export interface OperationBar {
   readonly most: number;
 }
 
-/**
- * Draws the operations of one row. The label of a marked operation may cover unmarked bars, whose own labels then give
- * way, but it covers neither a marked bar nor another label.
- */
+/** Draws the operations of one row, in order. No label covers another bar or label, and marked operations go first. */
 export function drawOperationBars(
   context: CanvasRenderingContext2D,
   bars: readonly OperationBar[],
   theme: Theme,
 ): void {
   for (const bar of bars) drawBar(context, bar, theme);
-  const marked = bars.filter(({ isMarked }) => isMarked);
   const space = new LabelSpace();
-  for (const { x0, x1, y } of marked) space.reserve(boxAt(x0, x1 - x0, y));
-  for (const bar of marked) drawText(context, bar, theme, space);
+  for (const [i, bar] of bars.entries()) {
+    const least = Math.max(bar.least, bars[i - 1]?.x1 ?? bar.least);
+    if (bar.isMarked) drawText(context, { ...bar, least: Math.min(least, Math.max(bar.x0, bar.least)) }, theme, space);
+  }
   for (const bar of bars) {
     const hasRoom = Math.max(bar.x1 - insideOf(bar), bar.room - bar.x1 - 6) >= TEXT_MIN;
     if (!bar.isMarked && hasRoom) drawText(context, bar, theme, space);
@@ -96,15 +96,15 @@ function drawEdge(context: CanvasRenderingContext2D, { outcome, isMarked, x0, x1
 
 /** Draws the label inside or next to the bar. If it fits in neither place, it is truncated to the bar's width. */
 function drawText(context: CanvasRenderingContext2D, bar: OperationBar, theme: Theme, space: LabelSpace): void {
-  const { outcome, isMarked, x1, y } = bar;
-  const sign = isMarked ? '✗ ' : outcome === 'fail' ? '⊘ ' : outcome === 'unknown' ? '? ' : '';
+  const { outcome, isMarked, isInconsistent, x1, y } = bar;
+  const sign = isInconsistent ? '✗ ' : outcome === 'fail' ? '⊘ ' : outcome === 'unknown' ? '? ' : '';
   context.font = `${isMarked ? '700' : '500'} 12.5px ${theme.sans}`;
   context.textAlign = 'left';
   context.textBaseline = 'middle';
   const inside = insideOf(bar);
   const texts = bar.texts().map((one) => sign + one);
   if (x1 - inside >= TRUNCATED_LABEL_MIN) texts.push(shortened(context, texts.at(-1)!, x1 - inside - 5));
-  if (isMarked) texts.push('✗');
+  if (isInconsistent) texts.push('✗');
   for (const text of texts) {
     const left = placeText(bar, widthOf(context, text), space);
     if (left === undefined) continue;
@@ -124,9 +124,8 @@ function placeText(bar: OperationBar, width: number, space: LabelSpace): number 
   const { isMarked, x0, x1, room, y, least, most } = bar;
   const inside = insideOf(bar);
   const claim = (left: number): boolean => space.claim(boxAt(left - 2, width + 4, y));
-  // The space inside a marked bar is already reserved for it.
-  if (x1 - inside > width + 4 && (isMarked || claim(inside))) return inside;
-  if (x1 + 10 + width < (isMarked ? most : room) && claim(x1 + 6)) return x1 + 6;
+  if (x1 - inside > width + 4 && claim(inside)) return inside;
+  if (x1 + 10 + width < Math.min(most, room) && claim(x1 + 6)) return x1 + 6;
   const before = x0 - 6 - width;
   return isMarked && before >= least && claim(before) ? before : undefined;
 }

@@ -95,7 +95,7 @@ function drawRow(
     const x0 = frame.x(axis.of(operation.beginsAt));
     const x1 = Math.max(x0 + 2, operation.outcome === 'unknown' ? frame.width : frame.x(axis.of(operation.endsAt)));
     if (x1 < GUTTER || x0 > frame.width) continue;
-    const isMarked = operation === whole && model.marked.has(operation.invoke);
+    const isMarked = operation === whole && model.counterexample.has(operation.invoke);
     // When zoomed out, skip bars that end within a pixel of the previous one.
     if (!isMarked && x1 < skippedTo + 1) continue;
     skippedTo = x1;
@@ -103,7 +103,8 @@ function drawRow(
     const room = next === undefined ? frame.width : frame.x(axis.of(next.beginsAt));
     const texts = (): string[] => [describeOperation(operation), abbreviateOperation(operation)];
     const extent = { x0, x1, room, y, least: GUTTER, most: frame.width };
-    bars.push({ texts, outcome: operation.outcome, isMarked, ...extent });
+    const isInconsistent = isMarked && model.marked.has(operation.invoke);
+    bars.push({ texts, outcome: operation.outcome, isMarked, isInconsistent, ...extent });
   }
   drawOperationBars(context, bars, theme);
 }

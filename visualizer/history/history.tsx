@@ -63,7 +63,7 @@ export function ClientHistory(): JSX.Element {
           </li>
           {marked.length > 0 ? (
             <li>
-              <span class="bar-swatch bad" /> ✗ inconsistent
+              <span class="bar-swatch bad" /> counterexample
             </li>
           ) : null}
         </ul>
@@ -235,6 +235,7 @@ function OperationTip(props: { readonly operation: OperationSpan }): JSX.Element
         {operation.node === null ? '' : ` · ${operation.node}`}
       </span>
       {model.marked.has(operation.invoke) ? <strong class="bad-text">✗ inconsistent</strong> : null}
+      {model.counterexample.has(operation.invoke) ? <span class="bad-text">part of the counterexample</span> : null}
     </>
   );
 }

@@ -15,6 +15,8 @@ const AFTER = 160;
 const AFTER_CHANGE = 0.4;
 /** For a violation, show more of the events that led up to it. */
 const BEFORE_VIOLATION = 260;
+/** The window grows to this many earlier events, to show all operations of a counterexample. */
+const BEFORE_PROOF_MAX = 1_000;
 const AFTER_VIOLATION = 60;
 /** To detect whether events are concentrated at a few instants, the run is divided into this many time slices. */
 const SLICES = 200;
@@ -39,7 +41,11 @@ export function showPointOfInterest({ model, player, axis }: ViewContext): void 
   else player.goTo(first.kind === 'violation' || first.kind === 'mark' ? first.at : first.at - 1);
   const [before, after] = violation === undefined ? [BEFORE, AFTER] : [BEFORE_VIOLATION, AFTER_VIOLATION];
   const at = first?.at ?? 0;
-  if (events.length > before + after) axis.show(axis.of(at - before), axis.of(at + after));
+  const proof = model.operations.find(
+    ({ invoke, endsAt }) => model.counterexample.has(invoke) && endsAt > at - BEFORE_PROOF_MAX,
+  );
+  const from = Math.max(at - BEFORE_PROOF_MAX, Math.min(at - before, proof?.beginsAt ?? Infinity));
+  if (events.length > before + after) axis.show(axis.of(from), axis.of(at + after));
 }
 
 /**

@@ -215,7 +215,8 @@ function drawClientOperations({ context, model, axis, geometry, theme }: Drawing
     if (y === undefined) continue;
     const x0 = geometry.x(axis.of(operation.beginsAt));
     const x1 = geometry.x(axis.of(operation.abandonedAt ?? operation.endsAt));
-    context.fillStyle = theme[model.marked.has(operation.invoke) ? '--bad' : OUTCOME_COLOURS[operation.outcome]];
+    context.fillStyle =
+      theme[model.counterexample.has(operation.invoke) ? '--bad' : OUTCOME_COLOURS[operation.outcome]];
     context.beginPath();
     context.roundRect(x0, y - 4, Math.max(3, x1 - x0), 8, 3);
     context.fill();

@@ -123,7 +123,20 @@ function drawLane(
     context.globalAlpha = finding === undefined || part.has(bar.id) ? 1 : 0.4;
     drawOperationBars(
       context,
-      [{ texts, outcome: OUTCOMES[bar.outcome], isMarked, x0, x1, room, y, least: NAME_COLUMN_WIDTH, most: width }],
+      [
+        {
+          texts,
+          outcome: OUTCOMES[bar.outcome],
+          isMarked,
+          isInconsistent: isMarked,
+          x0,
+          x1,
+          room,
+          y,
+          least: NAME_COLUMN_WIDTH,
+          most: width,
+        },
+      ],
       theme,
     );
   }

@@ -6,6 +6,8 @@ import type { OutcomeComparison } from '../../../harness/check/outcome-compariso
 export interface PageEvidence {
   /** The operations that cannot be ordered, each identified by the `index` of its invocation in the history. */
   readonly operations?: readonly number[];
+  /** The further operations of the counterexample. */
+  readonly others?: readonly number[];
   /** The key that the violation is about. */
   readonly key?: unknown;
   /** A short explanation of why the operations cannot be ordered. */
@@ -15,15 +17,18 @@ export interface PageEvidence {
 
 export function readEvidence(evidence: unknown): PageEvidence {
   if (!isRecord(evidence)) return {};
-  const { operations, key, explanation, comparison } = evidence;
+  const { operations, others, key, explanation, comparison } = evidence;
   return {
-    ...(Array.isArray(operations)
-      ? { operations: operations.filter((item): item is number => typeof item === 'number') }
-      : {}),
+    ...(Array.isArray(operations) && { operations: numbersIn(operations) }),
+    ...(Array.isArray(others) && { others: numbersIn(others) }),
     ...(key === undefined ? {} : { key }),
     ...(typeof explanation === 'string' ? { explanation } : {}),
     ...(isComparison(comparison) && { comparison }),
   };
+}
+
+function numbersIn(items: readonly unknown[]): number[] {
+  return items.filter((item) => typeof item === 'number');
 }
 
 function isComparison(value: unknown): value is OutcomeComparison {
@@ -42,4 +47,10 @@ export function comparisonIn({ violations }: Pick<TraceFooter, 'violations'>): O
 /** Returns the invocation indices of all operations that a violation's evidence names. */
 export function markedOperations(footer: TraceFooter): ReadonlySet<number> {
   return new Set(footer.violations.flatMap((violation) => readEvidence(violation.evidence).operations ?? []));
+}
+
+/** Returns the marked operations, and the others that are needed to prove them inconsistent. */
+export function counterexampleOperations(footer: TraceFooter): ReadonlySet<number> {
+  const others = footer.violations.flatMap((violation) => readEvidence(violation.evidence).others ?? []);
+  return new Set([...markedOperations(footer), ...others]);
 }

@@ -3,7 +3,7 @@ import type { TraceEvent, RecordedViolation } from '../../../engine/index.js';
 import type { PageRecord } from '../embed/embed-run.js';
 import { Background } from './background.js';
 import { causalChain } from './causes.js';
-import { markedOperations, readEvidence } from './evidence.js';
+import { counterexampleOperations, markedOperations, readEvidence } from './evidence.js';
 import { findFaults, stackBands, type FaultBand } from './faults.js';
 import { firstAbove } from './interval-index.js';
 import { findLaneSpans, type LaneSpans } from './lane-spans.js';
@@ -40,6 +40,8 @@ export interface RunModel {
   readonly lanes: ReadonlyMap<string, LaneSpans>;
   readonly operations: readonly OperationSpan[];
   readonly marked: ReadonlySet<number>;
+  /** The `marked` operations, and the others that prove them inconsistent. */
+  readonly counterexample: ReadonlySet<number>;
   /**
    * `marksAt` holds the positions of mark events, and `marksAndTimersAt` the positions of mark and timer events. Both
    * are precomputed, so that drawing a whole run does not scan every event in each frame.
@@ -119,6 +121,7 @@ export function buildRunModel(record: PageRecord): RunModel {
     lanes: findLaneSpans(events, nodes),
     operations,
     marked,
+    counterexample: counterexampleOperations(footer),
     marksAt: marksAndTimersAt.filter((at) => events[at]!.kind === 'mark'),
     marksAndTimersAt,
     story: detailedStory({ record, roles, termNameOf, positionOf, placeOf, lastAt }),

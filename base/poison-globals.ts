@@ -62,7 +62,7 @@ export function withPoisonedBuiltIns<T>(action: () => T, poisonMore?: (poison: P
   };
   const sort = Array.prototype.sort;
   try {
-    // oxlint-disable-next-line eslint-js/no-restricted-syntax
+    // oxlint-disable-next-line eslint-js/no-restricted-syntax -- no function of Math is called here
     for (const name of INEXACT_MATH) poison(Math, name, { value: trap(`Math.${name}`) });
     for (const [owner, name] of LOCALE) poison(owner, name, { value: trap(name) });
     poison(Array.prototype, 'sort', {

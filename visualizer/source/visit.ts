@@ -58,6 +58,9 @@ export class Visit {
   }
 }
 
+/** The key of the ID and the URL of the visit that was shown when the page was last unloaded. */
+const UNLOADED_KEY = 'splitbrain unloaded visit';
+
 let current: Visit | undefined;
 
 const idOfEntry = (): string | undefined => (history.state as { readonly visit?: string } | null)?.visit;
@@ -70,7 +73,13 @@ function enter(id = newId()): Visit {
 }
 
 export function currentVisit(): Visit {
-  return current ?? enter(idOfEntry());
+  return current ?? enter(idOfEntry() ?? idOfUnloadedVisit());
+}
+
+/** A reload that ends at the browser's error page, as it does while the server restarts, removes the ID from the entry. */
+function idOfUnloadedVisit(): string | undefined {
+  const [id, address] = JSON.parse(readStored('sessionStorage', UNLOADED_KEY) ?? '[]') as readonly string[];
+  return address === location.href ? id : undefined;
 }
 
 /** Adds an entry to the browser's history, so that Back returns to the present one. The caller shows its content. */
@@ -87,7 +96,11 @@ export function openLink(hash: string): void {
 
 /** Calls `open` whenever a link, Back or Forward leads to another visit. */
 export function onVisit(open: (visit: Visit) => void): void {
-  addEventListener('pagehide', () => current?.onLeave?.());
+  addEventListener('pagehide', () => {
+    const { id, onLeave } = currentVisit();
+    onLeave?.();
+    writeStored('sessionStorage', UNLOADED_KEY, JSON.stringify([id, location.href]));
+  });
   addEventListener('popstate', () => {
     const left = currentVisit();
     // A link to the present address replaces the entry, and with it the ID.

@@ -59,6 +59,7 @@ export const mayImport = {
       '@lezer/highlight',
       'gifenc',
       'virtual:view-loaders',
+      'zod',
     ],
   },
   programs: {

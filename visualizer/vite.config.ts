@@ -144,7 +144,7 @@ async function scriptElements(verdict: OutputChunk): Promise<string> {
   const [chunks, loader, engine] = await Promise.all([
     pageChunks(),
     scriptOf('source/chunk-loader.ts'),
-    scriptOf('live/engine-worker.ts', { moduleSideEffects: false }),
+    scriptOf('live/engine-worker.ts', { moduleSideEffects: (id) => id.endsWith('jitless-schemas.ts') }),
   ]);
   const main = chunks.find(({ isEntry }) => isEntry)!;
   const atStart = withImports(main, chunks);

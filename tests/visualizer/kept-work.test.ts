@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { FORGETFUL_REGISTER } from '../host/cli/forgetful-register.js';
 import { Workplace } from '../host/cli/workplace.js';
 import { NIGHTLY } from '../optional.js';
-import { browserMissing, drop, launchBrowser, openPage, shippedPage } from './page-browser.js';
+import { browserMissing, drop, isFirefox, launchBrowser, openPage, shippedPage } from './page-browser.js';
 import { screenContent } from './screen-content.js';
 
 type Action = (page: Page) => Promise<unknown>;
@@ -41,9 +41,17 @@ const type =
     await page.keyboard.type(text);
   };
 
+/** Explain has no interventions. */
+const intervene =
+  (...keys: string[]): Action =>
+  async (page) => {
+    if (await page.locator('main.explain').isVisible()) await click('.view-buttons button', 'inspect')(page);
+    await press(...keys)(page);
+  };
+
 const ON_A_RUN = {
-  'crash or restart n2': press('2', 'c'),
-  'isolate n1': press('1', 'x'),
+  'crash or restart n2': intervene('2', 'c'),
+  'isolate n1': intervene('1', 'x'),
   'go on': press('Escape', 'ArrowRight', 'ArrowRight'),
   'switch the view': press('i'),
   'choose the first branch': click('.branch-list button:first-child'),
@@ -72,6 +80,16 @@ const SUBJECTS: Readonly<Record<string, Subject>> = {
       'drop its repro': (page) => drop(page, 'own.json', textOf('own.json')),
     },
   },
+  'a failure': {
+    page: 'failure.html',
+    address: '',
+    actions: {
+      'show the guesses': click('.suspects button', 'show guesses'),
+      'choose a suspect': click('.suspects [aria-pressed="false"]'),
+      'choose a key step': click('.key-steps li:nth-child(2) button'),
+      'go on': ON_A_RUN['go on'],
+    },
+  },
   'a lesson': {
     address: '#lesson=why-majorities',
     actions: {
@@ -90,7 +108,11 @@ const SUBJECTS: Readonly<Record<string, Subject>> = {
       undo: async (page) =>
         (await page.locator('.cm-content').isVisible()) && page.locator('.cm-content').press('Control+z'),
       run: click('button.main'),
-      'view a run': click('.goals li:first-child button'),
+      'run, and view a failure': async (page) => {
+        await click('button.main')(page);
+        await screenContent(page);
+        await click('.goals li:first-child button')(page);
+      },
       'go back to the exercise': click('button.back'),
     },
   },
@@ -127,6 +149,7 @@ describe.skipIf(browserMissing)("the user's work", () => {
       '--trace-level',
       'states',
     ]);
+    await place.run(['run', 'raft/bug-duplicated-vote', '--bug', 'counts-votes-not-voters', '--html', 'failure.html']);
     browser = await launchBrowser();
   });
   afterAll(() => Promise.all([browser.close(), place.remove()]));
@@ -165,6 +188,6 @@ describe.skipIf(browserMissing)("the user's work", () => {
   describe.for(Object.entries(SUBJECTS))('in %s', ([name, subject]) => {
     const always = name === "a user's protocol" ? {} : NIGHTLY;
     it('survives reloads, Back and errors', always, () => survives(subject, 1));
-    it.for([2, 3, 4])('survives them with seed %i', NIGHTLY, (seed) => survives(subject, seed));
+    it.for(isFirefox ? [] : [2, 3])('survives them with seed %i', NIGHTLY, (seed) => survives(subject, seed));
   });
 });

@@ -14,13 +14,16 @@ import {
   browserMissing,
   digestIn,
   follow,
+  isFirefox,
   launchBrowser,
   openPage,
+  savedBy,
   settle,
   shippedPage,
   showTab,
   type OpenedPage,
 } from './page-browser.js';
+import { optional } from '../optional.js';
 
 const scenario = scenarioNamed('raft/bug-stale-read') as Scenario;
 /** Keeps the Stage from playing by itself, which would occupy a core. */
@@ -79,9 +82,8 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     expect((await branches(page))[1]).toContain('crash n3');
     expect(await page.getByRole('button', { name: /^n3: / }).getAttribute('aria-label')).toContain('down');
 
-    const saved = page.waitForEvent('download');
-    await page.getByRole('button', { name: 'save branch' }).click();
-    const repro = readRepro(await readFile(await (await saved).path(), 'utf8'), 'saved.json');
+    const saved = await savedBy(page.getByRole('button', { name: 'save branch' }));
+    const repro = readRepro(String(saved.content), 'saved.json');
     expect(runRepro(scenario, repro).result.digest).toBe(await digestIn(page));
     expect(complaints).toEqual([]);
   });
@@ -89,10 +91,9 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
   it('exports the branch as a Vitest test', async () => {
     const { page } = opened;
     await page.getByRole('button', { name: 'export', exact: true }).click();
-    const saved = page.waitForEvent('download');
-    await page.getByRole('button', { name: 'Vitest test' }).click();
-    const code = await readFile(await (await saved).path(), 'utf8');
-    expect((await saved).suggestedFilename()).toMatch(/\.test\.ts$/);
+    const saved = await savedBy(page.getByRole('button', { name: 'Vitest test' }));
+    const code = String(saved.content);
+    expect(saved.name).toMatch(/\.test\.ts$/);
     expect(code).toContain(`scenarioNamed('${scenario.name}')`);
     expect(code).toMatch(/interventions: \[\n.*'crash'/);
   });
@@ -209,9 +210,8 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     await page.mouse.move(box.x + geometry.x(time + 8_000), y, { steps: 4 });
     await page.mouse.up();
     await changed(page, 2);
-    const saved = page.waitForEvent('download');
-    await page.getByRole('button', { name: 'save branch' }).click();
-    const { interventions } = readRepro(await readFile(await (await saved).path(), 'utf8'), 'saved.json');
+    const saved = await savedBy(page.getByRole('button', { name: 'save branch' }));
+    const { interventions } = readRepro(String(saved.content), 'saved.json');
     expect(interventions).toMatchObject([{ do: 'delay', message: expect.stringContaining('RequestVote') as string }]);
     expect(Math.abs((interventions![0] as { until: number }).until - time - 8_000)).toBeLessThan(100);
   });
@@ -251,27 +251,31 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     expect(buttons!.y + buttons!.height).toBeLessThanOrEqual(panel!.y + panel!.height);
   });
 
-  it('partitions on a horizontal swipe and scrolls on a vertical one', async () => {
-    const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
-    const { page, close } = await inspect(phone);
-    const touch = await page.context().newCDPSession(page);
-    const swipe = async (along: (share: number) => { readonly x: number; readonly y: number }): Promise<void> => {
-      await touch.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: [along(0)] });
-      for (const share of [0.2, 0.4, 0.6, 0.8, 1])
-        await touch.send('Input.dispatchTouchEvent', { type: 'touchMove', touchPoints: [along(share)] });
-      await touch.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
-    };
-    const box = (await page.locator('.partition-line rect').boundingBox())!;
-    const middle = box.y + 0.5 * box.height;
-    const expected = await partitionAt(page, middle);
-    await swipe((share) => ({ x: box.x + (0.05 + 0.9 * share) * box.width, y: middle }));
-    await changed(page, 2);
-    expect((await branches(page))[1]).toContain(expected);
-    await swipe((share) => ({ x: box.x + 0.5 * box.width, y: middle - 200 * share }));
-    await expect.poll(() => page.evaluate(() => scrollY)).toBeGreaterThan(50);
-    expect(await page.locator('.branch-list button').count()).toBe(2);
-    await close();
-  });
+  it(
+    'partitions on a horizontal swipe and scrolls on a vertical one',
+    optional("Chromium's touch events", !isFirefox),
+    async () => {
+      const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
+      const { page, close } = await inspect(phone);
+      const touch = await page.context().newCDPSession(page);
+      const swipe = async (along: (share: number) => { readonly x: number; readonly y: number }): Promise<void> => {
+        await touch.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: [along(0)] });
+        for (const share of [0.2, 0.4, 0.6, 0.8, 1])
+          await touch.send('Input.dispatchTouchEvent', { type: 'touchMove', touchPoints: [along(share)] });
+        await touch.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
+      };
+      const box = (await page.locator('.partition-line rect').boundingBox())!;
+      const middle = box.y + 0.5 * box.height;
+      const expected = await partitionAt(page, middle);
+      await swipe((share) => ({ x: box.x + (0.05 + 0.9 * share) * box.width, y: middle }));
+      await changed(page, 2);
+      expect((await branches(page))[1]).toContain(expected);
+      await swipe((share) => ({ x: box.x + 0.5 * box.width, y: middle - 200 * share }));
+      await expect.poll(() => page.evaluate(() => scrollY)).toBeGreaterThan(50);
+      expect(await page.locator('.branch-list button').count()).toBe(2);
+      await close();
+    },
+  );
 
   it("runs a user's protocol and saves a branch that can be replayed", async () => {
     const place = new Workplace();
@@ -283,9 +287,8 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     await changed(page, 2);
     expect((await branches(page))[1]).toContain('crash n2');
     await page.getByRole('button', { name: 'inspect' }).click();
-    const saved = page.waitForEvent('download');
-    await page.getByRole('button', { name: 'save branch' }).click();
-    place.write('branch.json', await readFile(await (await saved).path(), 'utf8'));
+    const saved = await savedBy(page.getByRole('button', { name: 'save branch' }));
+    place.write('branch.json', String(saved.content));
     expect((await place.run(['replay', 'branch.json'])).stdout).toContain('my-register');
     expect(complaints).toEqual([]);
     await close();

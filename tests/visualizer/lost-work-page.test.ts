@@ -1,12 +1,22 @@
-import { readFileSync } from 'node:fs';
+import { copyFileSync, readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { FORGETFUL_REGISTER } from '../host/cli/forgetful-register.js';
 import { startOpen } from '../host/cli/start-open.js';
 import { Workplace } from '../host/cli/workplace.js';
 import { NIGHTLY } from '../optional.js';
-import { browserMissing, digestIn, drop, launchBrowser, openPage, shippedPage } from './page-browser.js';
-import { screenContent } from './screen-content.js';
+import {
+  browserMissing,
+  digestIn,
+  drop,
+  follow,
+  launchBrowser,
+  openPage,
+  savedBy,
+  shippedPage,
+} from './page-browser.js';
+import { screenContent, type ScreenContent } from './screen-content.js';
 
 const EXERCISE = '#exercise=two-phase-commit';
 const DURABLE_REGISTER = FORGETFUL_REGISTER.replaceAll('volatile.stored', 'durable.stored').replace(
@@ -35,8 +45,8 @@ describe.skipIf(browserMissing)('work that a page must keep', () => {
   }
 
   async function saved(label: string | RegExp): Promise<{ name: string; text: string }> {
-    const [download] = await Promise.all([page.waitForEvent('download'), button(label).click()]);
-    return { name: download.suggestedFilename(), text: readFileSync(await download.path(), 'utf8') };
+    const { name, content } = await savedBy(button(label));
+    return { name, text: String(content) };
   }
 
   async function crash(digit: string): Promise<void> {
@@ -66,6 +76,8 @@ describe.skipIf(browserMissing)('work that a page must keep', () => {
     await typeCode(editor, '/* mine */');
     await editor.close();
     await first.stop();
+    // A reload in between shows the browser's error page.
+    await page.reload().catch(() => null);
 
     const second = await startOpen(place, 'own.ts', '--port', new URL(first.url).port);
     await page.reload();
@@ -76,35 +88,39 @@ describe.skipIf(browserMissing)('work that a page must keep', () => {
     await second.stop();
   });
 
-  it('shares the code between tabs, undoes a reset after a run was viewed, and marks old results', async () => {
-    await open(await shippedPage(), EXERCISE);
-    const other = await page.context().newPage();
-    await other.goto(page.url());
-    await firstLine(other);
-    await page.bringToFront();
-    await typeCode(page, '/* mine */');
-    await other.bringToFront();
-    await expect.poll(() => firstLine(other)).toMatch(/^\/\* mine /);
-    await typeCode(other, ' ');
-    await other.close();
-    await page.reload();
-    expect(await firstLine(page)).toMatch(/^ \/\* mine /);
-    expect(await page.title()).toBe('Commit a transaction · splitbrain');
+  it(
+    'shares the code between tabs, undoes a reset after a run was viewed, and marks old results',
+    NIGHTLY,
+    async () => {
+      await open(await shippedPage(), EXERCISE);
+      const other = await page.context().newPage();
+      await other.goto(page.url());
+      await firstLine(other);
+      await page.bringToFront();
+      await typeCode(page, '/* mine */');
+      await other.bringToFront();
+      await expect.poll(() => firstLine(other)).toMatch(/^\/\* mine /);
+      await typeCode(other, ' ');
+      await other.close();
+      await page.reload();
+      expect(await firstLine(page)).toMatch(/^ \/\* mine /);
+      expect(await page.title()).toBe('Commit a transaction · splitbrain');
 
-    await button(/^run/).click();
-    expect((await screenContent(page)).goals.join()).toMatch(/^✗(?!.*outdated)/);
-    await button('reset code').click();
-    expect((await screenContent(page)).goals.filter((goal) => !goal.includes('outdated'))).toEqual([]);
-    await button('view run').click();
-    await button('← back to the exercise').click();
-    expect(await firstLine(page)).not.toContain('mine');
-    await page.locator('.cm-content').press('Control+z');
-    expect(await firstLine(page)).toMatch(/^ \/\* mine /);
-    expect((await screenContent(page)).goals.join()).not.toContain('outdated');
+      await button(/^run/).click();
+      expect((await screenContent(page)).goals.join()).toMatch(/^✗(?!.*outdated)/);
+      await button('reset code').click();
+      expect((await screenContent(page)).goals.filter((goal) => !goal.includes('outdated'))).toEqual([]);
+      await button('view run').click();
+      await button('← back to the exercise').click();
+      expect(await firstLine(page)).not.toContain('mine');
+      await page.locator('.cm-content').press('Control+z');
+      expect(await firstLine(page)).toMatch(/^ \/\* mine /);
+      expect((await screenContent(page)).goals.join()).not.toContain('outdated');
 
-    await drop(page, 'mine.ts', '// dropped');
-    await expect.poll(() => firstLine(page)).toBe('// dropped');
-  });
+      await drop(page, 'mine.ts', '// dropped');
+      await expect.poll(() => firstLine(page)).toBe('// dropped');
+    },
+  );
 
   it("runs a user's protocol live from a saved branch, another seed, a trace and an exported page", async () => {
     await open(textOf('own.html'), '#view=inspect');
@@ -156,32 +172,75 @@ describe.skipIf(browserMissing)('work that a page must keep', () => {
     await page.getByText(missing).waitFor();
   });
 
-  it('keeps the entries of a form, the branch "the leader fails" and the position of a copied frame', async () => {
-    await open(await shippedPage(), '#scenario=raft/intro&view=stage&at=279000');
-    while ((await screenContent(page)).branches.length === 0) await page.keyboard.press('ArrowRight');
-    const digest = await digestIn(page);
-    await button('settings').click();
-    await page.getByLabel('State at time 0').fill('n1: 1 1');
-    await page.reload();
-    expect(await digestIn(page)).toBe(digest);
-    const { branches, caption } = await screenContent(page);
-    expect(branches.join()).toMatch(/original run,.*the leader fails$/);
-    await button('settings').click();
-    expect(await page.getByLabel('State at time 0').inputValue()).toBe('n1: 1 1');
-
-    await page.evaluate(() => (navigator.clipboard.writeText = async (text) => void (document.body.title = text)));
-    const links: string[] = [];
-    for (const what of ['link', 'iframe']) {
-      await button('export').click();
-      await button(`copy ${what}`).click();
-      await page.getByText(`Copied the ${what}`).waitFor();
-      links.push(/#[^"]*/.exec((await page.locator('body').getAttribute('title'))!)![0].replaceAll('&amp;', '&'));
-    }
-    for (const link of links) {
-      await open(await shippedPage(), link);
-      expect((await screenContent(page)).caption).toEqual(caption);
-    }
+  it('keeps a branch that an edited protocol cannot run, until the edit is undone', NIGHTLY, async () => {
+    await open(textOf('own.html'), '#view=inspect');
+    await page.keyboard.press('a');
+    await button('send').click();
+    const { branches } = await screenContent(page);
+    const reloadWith = async (code: string): Promise<ScreenContent> => {
+      const edited = new Workplace();
+      onTestFinished(() => edited.remove());
+      await edited.run(['run', edited.write('own.ts', code), '--html', 'own.html']);
+      copyFileSync(edited.path('own.html'), fileURLToPath(page.url()));
+      await page.reload();
+      return screenContent(page);
+    };
+    expect((await reloadWith(DURABLE_REGISTER)).notices).toEqual([
+      expect.stringContaining('but this run has no violation'),
+    ]);
+    const { notices } = await reloadWith(FORGETFUL_REGISTER.replaceAll(/\bwrite\b/g, 'put'));
+    expect(notices).toContainEqual(expect.stringMatching(/^branch 1 cannot be restored: .*write/));
+    expect((await reloadWith(FORGETFUL_REGISTER)).branches).toEqual(branches);
   });
+
+  it('keeps branches for Back, and asks before a reload, if the browser blocks its storage', NIGHTLY, async () => {
+    await open(await shippedPage(), '#scenario=raft/intro&view=stage&at=279000');
+    await page.evaluate(() => {
+      Storage.prototype.setItem = () => {
+        throw new DOMException('full', 'QuotaExceededError');
+      };
+    });
+    const asks = (): Promise<boolean> =>
+      page.evaluate(() => !dispatchEvent(new Event('beforeunload', { cancelable: true })));
+    expect(await asks()).toBe(false);
+    await crash('2');
+    const content = await screenContent(page);
+    await follow(page, '#scenario=paxos/intro');
+    await page.evaluate(() => history.back());
+    await expect.poll(() => screenContent(page)).toEqual(content);
+    expect(await asks()).toBe(true);
+  });
+
+  it(
+    'keeps the entries of a form, the branch "the leader fails" and the position of a copied frame',
+    NIGHTLY,
+    async () => {
+      await open(await shippedPage(), '#scenario=raft/intro&view=stage&at=279000');
+      while ((await screenContent(page)).branches.length === 0) await page.keyboard.press('ArrowRight');
+      const digest = await digestIn(page);
+      await button('settings').click();
+      await page.getByLabel('State at time 0').fill('n1: 1 1');
+      await page.reload();
+      expect(await digestIn(page)).toBe(digest);
+      const { branches, caption } = await screenContent(page);
+      expect(branches.join()).toMatch(/original run,.*the leader fails$/);
+      await button('settings').click();
+      expect(await page.getByLabel('State at time 0').inputValue()).toBe('n1: 1 1');
+
+      await page.evaluate(() => (navigator.clipboard.writeText = async (text) => void (document.body.title = text)));
+      const links: string[] = [];
+      for (const what of ['link', 'iframe']) {
+        await button('export').click();
+        await button(`copy ${what}`).click();
+        await page.getByText(`Copied the ${what}`).waitFor();
+        links.push(/#[^"]*/.exec((await page.locator('body').getAttribute('title'))!)![0].replaceAll('&amp;', '&'));
+      }
+      for (const link of links) {
+        await open(await shippedPage(), link);
+        expect((await screenContent(page)).caption).toEqual(caption);
+      }
+    },
+  );
 
   it('names the command for a file that needs the code of a protocol', async () => {
     await open(await shippedPage(), '#lesson=why-majorities&step=2.5');

@@ -1,9 +1,9 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { chromium, firefox, type Browser, type BrowserContextOptions, type Page } from 'playwright-core';
+import { chromium, firefox, type Browser, type BrowserContextOptions, type Locator, type Page } from 'playwright-core';
 import { vi } from 'vitest';
 import { CHROMIUM_FLAGS, CHROMIUM_PATH } from '../browser/chromium-flags.js';
 import { FIREFOX, FIREFOX_SETTINGS } from '../browser/browsers.js';
@@ -27,11 +27,50 @@ export function shippedVerdictProgram(): Promise<string> {
   return readFile(new URL('../../dist/visualizer/verdict.js', import.meta.url), 'utf8');
 }
 
-export function launchBrowser(): Promise<Browser> {
+/** The folder in which each Firefox saves files. */
+const downloadFolders = new WeakMap<Browser, string>();
+
+/** @param isStill true if every page is opened with reduced motion, which Playwright cannot emulate in Firefox */
+export async function launchBrowser({ isStill = false } = {}): Promise<Browser> {
   if (!isFirefox) return chromium.launch({ executablePath: BROWSER_PATH, args: [...CHROMIUM_FLAGS] });
+  const downloadsPath = await mkdtemp(join(tmpdir(), 'splitbrain-downloads-'));
+  const firefoxUserPrefs = { ...Object.fromEntries(FIREFOX_SETTINGS), 'ui.prefersReducedMotion': Number(isStill) };
   // This channel drives an unpatched Firefox through WebDriver BiDi. Playwright 1.65 needs a command that the ESR lacks.
-  const firefoxUserPrefs = Object.fromEntries(FIREFOX_SETTINGS);
-  return firefox.launch({ channel: 'moz-firefox', executablePath: BROWSER_PATH, firefoxUserPrefs });
+  const browser = await firefox.launch({
+    channel: 'moz-firefox',
+    executablePath: BROWSER_PATH,
+    firefoxUserPrefs,
+    downloadsPath,
+  });
+  downloadFolders.set(browser, downloadsPath);
+  return browser.once('disconnected', () => rmSync(downloadsPath, { recursive: true, force: true }));
+}
+
+/** Clicks a button, and returns the file that the browser then saves. */
+export async function savedBy(button: Locator): Promise<{ readonly name: string; readonly content: Buffer }> {
+  const page = button.page();
+  if (!isFirefox) {
+    const [download] = await Promise.all([page.waitForEvent('download'), button.click()]);
+    return { name: download.suggestedFilename(), content: await readFile(await download.path()) };
+  }
+  // Playwright has no event for a download that Firefox starts without a navigation.
+  const folder = downloadFolders.get(page.context().browser()!)!;
+  await button.click();
+  const finished = (): string | false => {
+    // Until a download has ended, Firefox has an empty file and a second one with its parts.
+    const [name, ...others] = readdirSync(folder);
+    return (
+      name !== undefined &&
+      others.length === 0 &&
+      !name.endsWith('.part') &&
+      statSync(join(folder, name)).size > 0 &&
+      name
+    );
+  };
+  const name = await vi.waitUntil(finished, 30_000);
+  const content = await readFile(join(folder, name));
+  await rm(join(folder, name));
+  return { name, content };
 }
 
 /** Waits until the browser has drawn the page. */

@@ -10,6 +10,7 @@ import {
   launchBrowser,
   openAddress,
   openPage,
+  savedBy,
   type OpenedPage,
 } from './page-browser.js';
 import { UNKNOWN_FILES } from '../host/cli/unknown-files.js';
@@ -41,9 +42,7 @@ describe.skipIf(browserMissing)('exporting and dropping files', () => {
   async function exported(name: string): Promise<Buffer> {
     const { page } = opened;
     await page.getByRole('button', { name: 'export', exact: true }).click();
-    const saved = page.waitForEvent('download');
-    await page.getByRole('button', { name }).click();
-    return readFileSync(await (await saved).path());
+    return (await savedBy(page.getByRole('button', { name }))).content;
   }
 
   it.each([

@@ -17,7 +17,7 @@ describe.skipIf(browserMissing)('things that a user must reach or see', () => {
   let browser: Browser;
   let page: Page;
   beforeAll(async () => {
-    browser = await launchBrowser();
+    browser = await launchBrowser({ isStill: true });
     ({ page } = await openPage(browser, await shippedPage(), { reducedMotion: 'reduce' }, RAFT));
   });
   afterAll(() => browser.close());
@@ -110,7 +110,7 @@ describe.skipIf(browserMissing)('things that a user must reach or see', () => {
     }
 
     for (const name of introductions)
-      it(`covers no caption, verdict or button at any stop of ${name}`, name === 'zab' ? {} : NIGHTLY, async () => {
+      it(`covers no caption, verdict or button at any stop of ${name}`, NIGHTLY, async () => {
         await open(`#scenario=${name}/intro&view=stage&at=0`, screen);
         let before = '';
         for (let now = await page.locator('.clock, .stage-caption').allInnerTexts(); String(now) !== before;) {

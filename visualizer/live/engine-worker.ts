@@ -1,3 +1,4 @@
+import './jitless-schemas.js';
 import { readYamlScenario } from '../../harness/index.js';
 import type { OwnModule } from '../../harness/instances/module-instance.js';
 import { LiveEngine } from './live-engine.js';

@@ -78,7 +78,7 @@ describe.skipIf(browserMissing)('the first minute', () => {
       isExplained: (await own.page.locator('.stage-tools').innerText()).includes('row of dots'),
     });
     await expect.poll(shown).toEqual({ isDrawn: true, isExplained: true });
-    await own.page.setViewportSize({ width: 390, height: 760 });
+    await own.page.setViewportSize({ width: 360, height: 640 });
     await expect.poll(shown).toEqual({ isDrawn: false, isExplained: false });
     await own.page.close();
   });

@@ -52,7 +52,12 @@ export function LessonStepPanel(props: { readonly player: LessonPlayer }): JSX.E
         <Missing step={step} file={lesson.name} />
         {step.question === null ? null : <QuestionForm key={index} question={step.question} player={player} />}
         {step.task === null ? null : (
-          <TaskBox key={index} task={step.task} until={stepOfRun(lesson, index)?.until ?? null} />
+          <TaskBox
+            key={index}
+            task={step.task}
+            until={stepOfRun(lesson, index)?.until ?? null}
+            isRestored={!player.hasMoved.peek()}
+          />
         )}
       </div>
       <nav aria-label="Lesson steps">

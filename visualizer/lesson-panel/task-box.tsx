@@ -20,8 +20,14 @@ const FEEDBACK: Readonly<Record<TaskProgress['state'], string>> = {
   unmet: 'Not yet. Continue, or reset this step.',
 };
 
+interface TaskProps extends Pick<LessonStep, 'until'> {
+  readonly task: Task;
+  /** True if the page has opened at this step, so that any solution was restored and has not just been made. */
+  readonly isRestored: boolean;
+}
+
 /** A step's task, and its state in the branch that is shown. */
-export function TaskBox({ task, until }: { readonly task: Task } & Pick<LessonStep, 'until'>): JSX.Element {
+export function TaskBox({ task, until, isRestored }: TaskProps): JSX.Element {
   const view = useRun();
   const { live, model, player } = view;
   const { says, check, solution, done } = task;
@@ -36,10 +42,11 @@ export function TaskBox({ task, until }: { readonly task: Task } & Pick<LessonSt
   outcome.hasPlayed ||= player.cursor.value >= outcomeAt;
   const isDone = outcome.hasPlayed;
   const isPending = progress.state === 'done' && !isDone;
+  const restoredView = useRef(isRestored ? view : null);
   useEffect(() => {
     if (!isPending) return;
     player.stopsAt.value = outcomeAt;
-    if (view.viewMode.peek() === 'stage') autoplay(view);
+    if (view.viewMode.peek() === 'stage' && view !== restoredView.current) autoplay(view);
   }, [progress, view]);
   const box = useRef<HTMLDivElement>(null);
   useEffect(() => {

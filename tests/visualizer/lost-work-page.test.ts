@@ -122,40 +122,44 @@ describe.skipIf(browserMissing)('work that a page must keep', () => {
     },
   );
 
-  it("runs a user's protocol live from a saved branch, another seed, a trace and an exported page", async () => {
-    await open(textOf('own.html'), '#view=inspect');
-    await crash('2');
-    const branch = await saved('save branch');
-    await button(/original run$/).click();
-    expect((await saved('save branch')).name).not.toBe(branch.name);
-    const expectLive = async (): Promise<void> => {
-      await button('explain').click();
-      expect((await screenContent(page)).branches).toEqual([]);
-      expect(await page.locator('.key-steps').innerText()).not.toContain('could not be traced');
-      await button('inspect').click();
-      await crash('1');
-      expect((await screenContent(page)).branches).toHaveLength(2);
-    };
-    for (const [name, text] of [
-      [branch.name, branch.text],
-      ['own.jsonl', textOf('own.jsonl')],
-    ] as const) {
-      await drop(page, name, text);
+  it(
+    "runs a user's protocol live from a saved branch, another seed, a trace and an exported page",
+    NIGHTLY,
+    async () => {
+      await open(textOf('own.html'), '#view=inspect');
+      await crash('2');
+      const branch = await saved('save branch');
+      await button(/original run$/).click();
+      expect((await saved('save branch')).name).not.toBe(branch.name);
+      const expectLive = async (): Promise<void> => {
+        await button('explain').click();
+        expect((await screenContent(page)).branches).toEqual([]);
+        expect(await page.locator('.key-steps').innerText()).not.toContain('could not be traced');
+        await button('inspect').click();
+        await crash('1');
+        expect((await screenContent(page)).branches).toHaveLength(2);
+      };
+      for (const [name, text] of [
+        [branch.name, branch.text],
+        ['own.jsonl', textOf('own.jsonl')],
+      ] as const) {
+        await drop(page, name, text);
+        await page.locator('.branches').waitFor({ state: 'detached' });
+        await expectLive();
+      }
+      await button(/original run$/).click();
+      await button('other seeds').click();
+      await page.getByRole('link', { name: /^seed 2:/ }).click();
       await page.locator('.branches').waitFor({ state: 'detached' });
+      await button('export').click();
+      expect((await saved(/Vitest/)).text).toContain("new URL('./own.ts', import.meta.url)");
+      await button('export').click();
+      const { text: html } = await saved(/standalone page/);
       await expectLive();
-    }
-    await button(/original run$/).click();
-    await button('other seeds').click();
-    await page.getByRole('link', { name: /^seed 2:/ }).click();
-    await page.locator('.branches').waitFor({ state: 'detached' });
-    await button('export').click();
-    expect((await saved(/Vitest/)).text).toContain("new URL('./own.ts', import.meta.url)");
-    await button('export').click();
-    const { text: html } = await saved(/standalone page/);
-    await expectLive();
-    await open(html);
-    await expectLive();
-  });
+      await open(html);
+      await expectLive();
+    },
+  );
 
   it('says that a run differs from its file', async () => {
     const fixed = new Workplace();

@@ -33,6 +33,8 @@ export function LessonStepPanel(props: { readonly player: LessonPlayer }): JSX.E
   const view = useRun();
   useEffect(() => void showClock(view, step.clocks), [step]);
   const worksheet = useWorksheet(player);
+  const until = stepOfRun(lesson, index)?.until ?? null;
+  const isRestored = !player.hasMoved.peek();
   const isLast = index === lesson.steps.length - 1;
   return (
     <section class="panel lesson" aria-labelledby="lesson-title">
@@ -51,14 +53,7 @@ export function LessonStepPanel(props: { readonly player: LessonPlayer }): JSX.E
         </div>
         <Missing step={step} file={lesson.name} />
         {step.question === null ? null : <QuestionForm key={index} question={step.question} player={player} />}
-        {step.task === null ? null : (
-          <TaskBox
-            key={index}
-            task={step.task}
-            until={stepOfRun(lesson, index)?.until ?? null}
-            isRestored={!player.hasMoved.peek()}
-          />
-        )}
+        {step.task === null ? null : <TaskBox key={index} task={step.task} until={until} isRestored={isRestored} />}
       </div>
       <nav aria-label="Lesson steps">
         <button type="button" disabled={index === 0} onClick={() => player.goTo(index - 1)}>

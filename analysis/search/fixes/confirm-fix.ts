@@ -14,7 +14,7 @@ import type { SeedOutcome } from '../fuzz/fuzz-seed.js';
 import type { PassedRuns } from '../invariants/doubt-invariants.js';
 import { asNotChecked, type DoubtedInvariant } from '../invariants/doubted-invariant.js';
 import { OtherRequests } from './other-requests.js';
-import { FixBudget, SEEDS_MIN } from './fix-budget.js';
+import { FixBudget, SEEDS_MIN, type VariationStage } from './fix-budget.js';
 import type { FixPlan } from './fix-plan.js';
 import { inOrder } from './in-order.js';
 import { missingCheck } from './reporting-checks.js';
@@ -24,6 +24,8 @@ import { variationOf } from './variation.js';
 import { DETERMINISM } from '../../diagnosis/repro/determinism.js';
 import type { OutsideState } from '../../../harness/instances/outside-state.js';
 import { editAdvice } from '../../../harness/wording/edit-advice.js';
+import { withChangedRequests } from './changed-requests.js';
+import { withNewRequests } from './new-requests.js';
 
 /** Makes the runs of a search, on a worker or in the calling thread. */
 export interface FixHost {
@@ -101,6 +103,8 @@ export async function confirmFix(repro: Repro, host: FixHost, runsMax?: number):
   const search = new FixSearch(repro, host, runsMax);
   try {
     await search.tryVariations();
+    await search.tryChangedRequests();
+    await search.tryNewRequests();
     await search.trySeeds();
     await search.tryInvariant();
   } catch (error) {
@@ -153,12 +157,39 @@ class FixSearch {
   async tryVariations(): Promise<void> {
     const { freedom } = this.plan;
     if (freedom === null) return;
-    for (let number = 1; !this.isOver && this.budget.allowsVariation; number++) {
-      const outcome = await this.host.tryVariation(variationOf(this.repro, freedom, number));
-      this.budget.spend('variations', outcome?.events ?? 0);
-      this.checksOfVariations = addedTotals(this.checksOfVariations, outcome?.checks ?? []);
+    for (let number = 1; !this.isOver && this.budget.allows('variations'); number++) {
+      const outcome = await this.tryIn('variations', variationOf(this.repro, freedom, number));
       if (outcome !== null) this.count('variations', outcome.events, outcome.failure);
     }
+  }
+
+  async tryChangedRequests(): Promise<void> {
+    const { freedom, changeable } = this.plan;
+    if (freedom === null || changeable === null) return;
+    while (!this.isOver && this.budget.allows('changed requests')) {
+      const variation = withChangedRequests(this.repro, changeable, freedom, this.budget.nextVariation);
+      const outcome = await this.tryIn('changed requests', variation);
+      if (outcome !== null) this.count('variations', outcome.events, outcome.failure);
+    }
+  }
+
+  /** A failure counts once it also has an ordinary plan, which a corrected system passes in full. */
+  async tryNewRequests(): Promise<void> {
+    const { requestSearch } = this.plan;
+    if (requestSearch === null) return;
+    while (!this.isOver && this.budget.allows('new requests')) {
+      const { short, whole } = withNewRequests(this.repro, requestSearch, this.budget.nextVariation);
+      const first = await this.tryIn('new requests', short);
+      const outcome = first?.failure === undefined ? first : await this.host.tryVariation(whole);
+      if (outcome !== null) this.count('variations', outcome.events, outcome.failure);
+    }
+  }
+
+  private async tryIn(stage: VariationStage, variation: Repro): Promise<VariationOutcome | null> {
+    const outcome = await this.host.tryVariation(variation);
+    this.budget.spend(stage, outcome?.events ?? 0);
+    if (stage === 'variations') this.checksOfVariations = addedTotals(this.checksOfVariations, outcome?.checks ?? []);
+    return outcome;
   }
 
   async trySeeds(): Promise<void> {

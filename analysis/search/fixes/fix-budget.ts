@@ -1,6 +1,7 @@
 import type { ReproOrigin } from '../../diagnosis/repro/repro.js';
 import { FUZZ_RUNS } from '../fuzz/default-runs.js';
 import { seedIndex } from '../fuzz/seed-index.js';
+import { sumOf } from '../../../harness/statistics.js';
 
 /** The things that a scenario's seeds run. `experiments` are those of `model: self`. */
 export type SystemKind = 'handlers' | 'programs' | 'experiments';
@@ -22,6 +23,13 @@ const COSTS: Readonly<Record<SystemKind, Costs>> = {
   experiments: { run: 20_000, event: 16, variationsMax: 0 },
 };
 
+export type VariationStage = 'variations' | 'changed requests' | 'new requests';
+
+/** Changed requests make tiny runs, each of which rarely fails. New requests make long runs. */
+const REQUEST_STAGES = {
+  'changed requests': { runsMax: 2_000, workMax: 600_000 },
+  'new requests': { runsMax: 300, workMax: 1_200_000 },
+};
 const VARIATIONS_WORK_MAX = 80_000;
 /** A third of the variations have an added fault. The default search makes up for them, and `runsMax` keeps its seeds. */
 const DEFAULT_VARIATIONS_FACTOR = 1.5;
@@ -34,7 +42,7 @@ const EFFORT_AIMED = 6;
 /** A failure is not called gone after less than this multiple, or after fewer than `SEEDS_MIN` seeds. */
 const EFFORT_NEEDED = 3;
 export const SEEDS_MIN = 20;
-/** For a rare failure, `EFFORT_AIMED` is the whole search, so the provisional answer cannot wait for it. */
+/** For a rare failure, `EFFORT_AIMED` is the whole search, so the provisional answer waits only for the failure's own effort. */
 const PROVISIONAL_SEEDS_MAX = 200;
 const TEST_RUNS = { handlers: 200, programs: 50 };
 /** A few seeds may be undecided, and those do not count as passed. */
@@ -72,7 +80,12 @@ export class FixBudget {
   readonly seedsProvisional: number;
   private seedsAimed: number;
   private readonly costs: Costs;
-  private readonly spent = { variations: { runs: 0, work: 0 }, seeds: { runs: 0, work: 0 } };
+  private readonly spent = {
+    variations: { runs: 0, work: 0 },
+    'changed requests': { runs: 0, work: 0 },
+    'new requests': { runs: 0, work: 0 },
+    seeds: { runs: 0, work: 0 },
+  };
 
   /**
    * @param runsMax replaces the default budget. It includes the repro's own run.
@@ -92,15 +105,25 @@ export class FixBudget {
     const seedsMin = kind === 'handlers' && runsMax === undefined ? campaignLength : SEEDS_MIN;
     this.seedsNeeded = Math.max(seedsMin, EFFORT_NEEDED * effort);
     const forEffort = Math.max(SEEDS_MIN, EFFORT_AIMED * effort);
-    this.seedsProvisional = Math.min(forEffort, PROVISIONAL_SEEDS_MAX);
+    this.seedsProvisional = Math.max(effort, Math.min(forEffort, PROVISIONAL_SEEDS_MAX));
     this.seedsAimed = Math.max(seedsMin + (runsMax === undefined ? laterSeeds : 0), forEffort);
   }
 
-  get allowsVariation(): boolean {
-    const { runs, work } = this.spent.variations;
+  /** The number of the next variation, counted over all stages. */
+  get nextVariation(): number {
+    return this.runs - this.spent.seeds.runs;
+  }
+
+  allows(stage: VariationStage): boolean {
+    const { runs, work } = this.spent[stage];
     const halfOfRuns = Math.floor(((this.runsMax ?? Infinity) - 1) / 2);
+    if (this.nextVariation > halfOfRuns) return false;
+    if (stage !== 'variations') {
+      const leavesEnoughSeeds = (this.runsMax ?? Infinity) - this.nextVariation > this.seedsAimed;
+      return leavesEnoughSeeds && runs < REQUEST_STAGES[stage].runsMax && work < REQUEST_STAGES[stage].workMax;
+    }
     const factor = this.runsMax === undefined ? DEFAULT_VARIATIONS_FACTOR : 1;
-    return runs < Math.min(factor * this.costs.variationsMax, halfOfRuns) && work < factor * VARIATIONS_WORK_MAX;
+    return runs < factor * this.costs.variationsMax && work < factor * VARIATIONS_WORK_MAX;
   }
 
   get allowsSeed(): boolean {
@@ -111,7 +134,7 @@ export class FixBudget {
 
   /** The number of seeds after which the search will end, if later seeds take as much work as those so far. */
   get seedsExpected(): number {
-    if (this.runsMax !== undefined) return this.runsMax - 1 - this.spent.variations.runs;
+    if (this.runsMax !== undefined) return this.runsMax - this.nextVariation;
     const { runs, work } = this.spent.seeds;
     if (runs === 0) return this.seedsAimed;
     const seedsFor = (limit: number): number => Math.ceil((limit * runs) / work);
@@ -123,7 +146,7 @@ export class FixBudget {
     return Math.max(2 * this.runs, 1 + this.costs.variationsMax + this.seedsAimed);
   }
 
-  spend(stage: 'variations' | 'seeds', events: number): void {
+  spend(stage: VariationStage | 'seeds', events: number): void {
     this.spent[stage].runs++;
     this.spent[stage].work += this.costs.run + this.costs.event * events;
   }
@@ -134,6 +157,6 @@ export class FixBudget {
   }
 
   private get runs(): number {
-    return 1 + this.spent.variations.runs + this.spent.seeds.runs;
+    return 1 + sumOf(Object.values(this.spent), ({ runs }) => runs);
   }
 }

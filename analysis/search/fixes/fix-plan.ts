@@ -20,12 +20,22 @@ import { laterSeedCount, type SystemKind } from './fix-budget.js';
 import { freedomOf, type Freedom } from './variation.js';
 import { reportingChecks } from './reporting-checks.js';
 import { workloadRequests } from '../../../engine/operations/workload-requests.js';
+import { hasFollowUps } from './follows-workload.js';
+import { changeableRequests, type ChangeableRequests } from './changed-requests.js';
+import { requestSearchOf, type RequestSearch } from './new-requests.js';
+import { requestsOf } from '../../../engine/operations/requests-of.js';
+import { addsFaults } from '../../../harness/swarm/adds-faults.js';
+import { allowedEverywhere } from '../../../harness/swarm/allowed-faults.js';
 
 /** The facts about a scenario that guide the search for a repro's failure. They are data, so a worker can send them. */
 export interface FixPlan {
   readonly kind: SystemKind;
   /** Null if the repro must not be varied. */
   readonly freedom: Freedom | null;
+  /** Null if the repro's requests must stay as they are. */
+  readonly changeable: ChangeableRequests | null;
+  /** Null if the scenario's clients cannot send new requests under the repro's faults. */
+  readonly requestSearch: RequestSearch | null;
   /** The seeds that are most likely to find the failure again, starting with the seed that found it. */
   readonly seeds: readonly string[];
   /** Further seeds of the strategy that found the failure, which follow a default campaign. */
@@ -55,9 +65,13 @@ export function fixPlanOf(scenario: Scenario, repro: Repro, host: HostServices):
   const origin = originOf(repro);
   const related = experimentSearchOf(scenario)?.relatedSeeds(repro, host) ?? nearbySeeds(scenario, origin);
   const seeds = [origin.seed, ...related];
+  const freedom = freedomOf(scenario, repro, host);
+  const requestSearch = requestSearchOf(scenario, repro, freedom);
   return {
     kind,
-    freedom: dependsOnRecordedReplies(scenario, repro) ? null : freedomOf(scenario, repro, host),
+    freedom: dependsOnRecordedReplies(scenario, repro) ? null : freedom,
+    changeable: requestSearch && changeableRequests(scenario, repro, host),
+    requestSearch,
     seeds,
     laterSeeds: laterSeeds(scenario, origin, new Set(seeds)),
     seedOptions: {
@@ -124,15 +138,19 @@ function laterSeeds(scenario: Scenario, origin: ReproOrigin, earlier: ReadonlySe
 
 /**
  * True if a repro lists requests that its clients chose because of earlier replies. With other timing, no real client
- * would send them. For example, a `put` could have the context of a version that does not exist yet, or a client could
- * release a lock that it was refused. A correct system may then fail.
+ * would send them. For example, a `put` could have the context of a version that does not exist yet. A correct system
+ * may then fail. `followsWorkload` recognizes impossible follow-up requests, provided that they may be arbitrarily late.
  */
-function dependsOnRecordedReplies({ protocol, clients, script = [] }: Scenario, { plan }: Repro): boolean {
+function dependsOnRecordedReplies(scenario: Scenario, { plan }: Repro): boolean {
+  const { protocol, clients, script = [], swarm } = scenario;
   if (plan === undefined || hasRandomWorkload(plan)) return false;
   const operations = clients?.operations ?? [];
-  if (operations.some(({ then }) => then !== undefined)) return true;
-  return [...operations, ...script].some(({ request, args = usualArguments(request, kindsOf(protocol, request)) }) => {
-    // A compare-and-set is valid with any expected value.
-    return mentions(args, '$context') || (mentions(args, '$seen') && request !== 'cas');
-  });
+  const mayBeLate = addsFaults(scenario) && allowedEverywhere(scenario).families.includes('link');
+  if (hasFollowUps(scenario) && (!mayBeLate || swarm?.late === false)) return true;
+  return [...requestsOf(operations), ...script].some(
+    ({ request, args = usualArguments(request, kindsOf(protocol, request)) }) => {
+      // A compare-and-set is valid with any expected value.
+      return mentions(args, '$context') || (mentions(args, '$seen') && request !== 'cas');
+    },
+  );
 }

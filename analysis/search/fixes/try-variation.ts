@@ -1,4 +1,5 @@
 import { withCurrentLabel } from '../../../harness/stored/runtime-version.js';
+import { hasRandomWorkload } from '../../diagnosis/shrink/plan-entries.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 import { runRepro } from '../../diagnosis/repro/run-repro.js';
 import { mayBeDueToShrinking } from '../../diagnosis/repro/waived-liveness.js';
@@ -7,6 +8,7 @@ import type { Scenario } from '../../../harness/index.js';
 import { optionsForCause } from '../../../harness/run/purpose.js';
 import { diagnosed } from '../../../harness/wording/warning-text.js';
 import { totalsOfRun, type CheckTotal } from '../fuzz/check-tally.js';
+import { followsWorkload } from './follows-workload.js';
 
 /** A failing run that the search for a repro's failure has met. */
 export interface MetFailure {
@@ -31,6 +33,8 @@ export function tryVariation(scenario: Scenario, variation: Repro, host: HostSer
     const violations = run.violations.filter((violation) => !mayBeDueToShrinking(violation, run, repro));
     const violation = violations.find(({ property }) => property === repro.property) ?? violations[0];
     if (violation === undefined) return { events, checks: totalsOfRun(run.coverage) };
+    if (repro.plan !== undefined && !hasRandomWorkload(repro.plan) && !followsWorkload(scenario, run.result))
+      return { events };
     const { property } = violation;
     return {
       events,

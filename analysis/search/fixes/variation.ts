@@ -22,6 +22,7 @@ import { restartAt, restartPoints, type RestartPoint } from './added-restart.js'
 import { addableWrites, earlierWrites } from './added-writes.js';
 import { startOf, timesIn, type Insertion } from './plan-times.js';
 import { addsFaults } from '../../../harness/swarm/adds-faults.js';
+import { hasFollowUps } from './follows-workload.js';
 
 /** The changes to a repro that stay within its scenario's fault model. Its random choices may always change. */
 export interface Freedom {
@@ -81,8 +82,8 @@ function extensionsOf(scenario: Scenario, repro: Repro, host: HostServices): Par
   if (plan === undefined || hasRandomWorkload(plan) || isOfService) return {};
   if (!nodeKindOf(scenario.protocol).hasUserHandlers) return {};
   return {
-    reads: addableReads(scenario, plan),
-    writes: addableWrites(scenario, plan),
+    // A copy of a follow-up request would lack its predecessor.
+    ...(!hasFollowUps(scenario) && { reads: addableReads(scenario, plan), writes: addableWrites(scenario, plan) }),
     restartPoints: restartPoints(scenario, { ...repro, plan }, host),
   };
 }
@@ -113,19 +114,31 @@ function freedomOfTimes(scenario: Scenario, repro: Repro): Freedom['times'] {
  * @param number counts from 1, and determines all the changes
  */
 export function variationOf(given: Repro, freedom: Freedom, number: number): Repro {
-  const seed = `variation-${number}`;
-  const draws = new SeededDraws(seed);
-  const { digest: _, ...repro } = withRecoveryStart(given, undefined);
-  const marks = {
-    origin: { ...originOf(given), variation: number },
-    ...(freedom.isSurvivable && { survivable: true as const }),
-  };
+  const draws = new SeededDraws(seedOfVariation(number));
+  const repro = marked(given, freedom, number);
   const extended = repro.plan && extendedPlan(repro.plan, freedom, number, draws);
-  if (extended !== undefined) return { ...repro, ...marks, plan: withEnd(extended, repro.plan!, freedom, draws) };
+  if (extended !== undefined) return { ...repro, plan: withEnd(extended, repro.plan!, freedom, draws) };
+  return retimedVariation(given, freedom, number, kindOfVariation(number) === 'fault' ? freedom.addable : undefined);
+}
+
+export function seedOfVariation(number: number): string {
+  return `variation-${number}`;
+}
+
+function marked(given: Repro, { isSurvivable }: Freedom, number: number): Repro {
+  const { digest: _, ...repro } = withRecoveryStart(given, undefined);
+  return { ...repro, origin: { ...originOf(given), variation: number }, ...(isSurvivable && { survivable: true }) };
+}
+
+/** Returns a variation with other times and random choices, and with one of the addable faults if any are given. */
+export function retimedVariation(given: Repro, freedom: Freedom, number: number, addable?: AddableFaults): Repro {
+  const seed = seedOfVariation(number);
+  const draws = new SeededDraws(seed);
+  const repro = marked(given, freedom, number);
   const isRetimed = freedom.times !== 'fixed';
-  const plan = repro.plan && isRetimed ? variedPlan(repro.plan, freedom, number, draws) : repro.plan;
+  const plan = repro.plan && isRetimed ? variedPlan(repro.plan, freedom, addable, draws) : repro.plan;
   const keepsChoices = isRetimed && repro.others === DEFAULT && draws.chance('same choices', 0.4);
-  return edit<Repro>({ ...repro, ...marks, ...(plan && { plan }), seed }, (draft) => {
+  return edit<Repro>({ ...repro, ...(plan && { plan }), seed }, (draft) => {
     if (keepsChoices) return;
     delete draft.others;
     if (draws.chance('no overrides', 0.3)) delete draft.overrides;
@@ -150,20 +163,23 @@ function extendedPlan(plan: RunPlan, freedom: Freedom, number: number, draws: Se
   return withInsertion(plan, restartAt(points[turn % points.length]!, draws), freedom);
 }
 
-function withInsertion(plan: RunPlan, { at, length, faults = [], script = [] }: Insertion, freedom: Freedom): RunPlan {
+export function withInsertion(
+  plan: RunPlan,
+  { at, length, faults = [], script = [] }: Insertion,
+  freedom: Freedom,
+): RunPlan {
   const stretch = (time: Micros): Micros => (time < at ? time : time + length);
   const ownFaults = (plan.faults ?? []).map((fault) => stretchedFault(fault, stretch, freedom));
   const ownScript = (plan.script ?? []).map((operation) => ({ ...operation, at: stretch(operation.at) }));
   return { ...plan, faults: [...ownFaults, ...faults], script: [...ownScript, ...script].sort((a, b) => a.at - b.at) };
 }
 
-function variedPlan(plan: RunPlan, freedom: Freedom, number: number, draws: SeededDraws): RunPlan {
+function variedPlan(plan: RunPlan, freedom: Freedom, addable: AddableFaults | undefined, draws: SeededDraws): RunPlan {
   const moved = retimed(plan, freedom, draws);
-  const addable = kindOfVariation(number) === 'fault' ? freedom.addable : undefined;
   return addable === undefined ? moved : withAddedFault(moved, addable, draws);
 }
 
-function retimed(plan: RunPlan, freedom: Freedom, draws: SeededDraws): RunPlan {
+export function retimed(plan: RunPlan, freedom: Freedom, draws: SeededDraws): RunPlan {
   const stretch = stretchOf(plan, freedom, draws);
   const faults = (plan.faults ?? []).map((fault, i) => {
     const stretched = stretchedFault(fault, stretch, freedom);

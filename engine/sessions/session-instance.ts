@@ -188,7 +188,8 @@ export class SessionInstance {
   }
 }
 
-export const PURITY_HINT = 'use client.random, and neither Math.random, the real clock nor variables outside the session';
+export const PURITY_HINT =
+  'use client.random, and neither Math.random, the real clock nor variables outside the session';
 const THROW_HINT = 'a session cannot report a violation; put such a rule in the check of the scenario';
 const GENERATOR_HINT = 'write *session(client) { … } without async, and yield* in place of await';
 

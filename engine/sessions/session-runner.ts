@@ -99,10 +99,7 @@ function repeat(instance: SessionInstance, { previous, drawn, yielded }: Session
 }
 
 function impure(instance: SessionInstance): UsageError {
-  return instance.mistake(
-    'took another course when it was run again with the same choices and outcomes',
-    PURITY_HINT,
-  );
+  return instance.mistake('took another course when it was run again with the same choices and outcomes', PURITY_HINT);
 }
 
 /** Returns a source that also adds each value to the list of its step, and to the choices of its turn. */

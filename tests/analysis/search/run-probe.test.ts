@@ -35,9 +35,9 @@ const probes = new ProbeCache(({ scenario, probe }) => probe(planOf(scenario, { 
 /** Only its profiling run has faults. */
 const strategy = {
   name: 'timid',
-  search(context) {
+  *propose(context) {
     probes.get(context);
-    return context.judge(planOf(context.scenario, {}));
+    yield { plan: planOf(context.scenario, {}) };
   },
 };
 

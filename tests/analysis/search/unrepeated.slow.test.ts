@@ -41,9 +41,9 @@ describe.each([
 describe('a violation that recurs, in a run that the strategy replaces with a passing one', () => {
   const forgetful: Strategy = {
     name: 'forgetful',
-    search({ scenario, judge }) {
-      judge(planOf(scenario, {}));
-      return judge(planOf(scenario, { until: ms(1_000) }));
+    *propose({ scenario }) {
+      yield { plan: planOf(scenario, {}), checks: 'none', isExtra: true };
+      yield { plan: planOf(scenario, { until: ms(1_000) }) };
     },
   };
 

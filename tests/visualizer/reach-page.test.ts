@@ -70,6 +70,29 @@ describe.skipIf(browserMissing)('things that a user must reach or see', () => {
     await expect.poll(focused).toBe('export');
   });
 
+  it.for([RAFT, '#scenario=cap/intro&view=stage&at=250000'])(
+    'gives the focus to the form of a request in %s',
+    async (run) => {
+      // The form's code is loaded on first use, so this needs a new page.
+      const own = (await openPage(browser, await shippedPage(), { reducedMotion: 'reduce' }, run)).page;
+      await screenContent(own);
+      await own.keyboard.press('a');
+      await expect.poll(() => own.locator('.stage-tools:focus form').count()).toBe(1);
+      await own.close();
+    },
+  );
+
+  it.for(['n1', 'n3', 'n5'])('covers no caption, verdict or button of two stores with the card of %s', async (node) => {
+    await open('#lesson=cap');
+    await page
+      .getByRole('button', { name: new RegExp(`^${node}:`) })
+      .first()
+      .click();
+    await button('crash').waitFor();
+    await settle(page);
+    expect(await covered(page, ALWAYS_IN_SIGHT, true)).toEqual([]);
+  });
+
   it('leaves the space bar to a checkbox and to a summary', async () => {
     await open('#scenario=raft/leader-crash&view=stage&at=1000');
     await button('settings').click();

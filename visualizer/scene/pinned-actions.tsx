@@ -54,14 +54,18 @@ interface CardProps {
   readonly children: JSX.Element;
 }
 
-/** The things that a card must not cover: first everything that can be read, and at last only the nodes and the selection. */
+/** The things that a card must not cover: first everything that can be read, and at last only the selection. */
 const SELECTION = '.is-pinned .node-halo, .is-pinned rect, .is-chosen';
 const NODES = `${SELECTION}, .node-body, .client rect`;
 const LABELS = `${NODES}, .timeout-ring, .tally, .scene text, .message-label rect, .envelope`;
-const WORDS =
-  '.stage-side :is(h3, p, table, .grid-line), .stage-caption > span, .stage-tools > button, .stage-departure:not(.is-ahead)';
-const CAPTION = '.stage-caption > span';
-const OBSTACLES = [`${LABELS}, ${WORDS}`, `${LABELS}, ${CAPTION}`, LABELS, NODES, SELECTION];
+const ESSENTIALS = '.stage-caption > span, .stage-violation, .store-verdict, .stage-tools button';
+const WORDS = `${ESSENTIALS}, .stage-side :is(h3, p, table, .grid-line), .stage-departure:not(.is-ahead)`;
+const OBSTACLES = [
+  `${LABELS}, ${WORDS}`,
+  ...[LABELS, NODES, SELECTION].map((parts) => `${parts}, ${ESSENTIALS}`),
+  NODES,
+  SELECTION,
+];
 
 /** Places its content at the free spot of the Stage that is nearest to a point of the scene. */
 function Card({ layout, beside, children }: CardProps): JSX.Element {

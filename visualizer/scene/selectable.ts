@@ -1,6 +1,9 @@
 import type { SVGAttributes } from 'preact';
 import type { ViewContext } from '../view/view-context.js';
 
+/** A form appears only once its code has been loaded, which may take many frames. */
+const FOCUS_ATTEMPTS = 60;
+
 /** Selects a node or a client. */
 export function selectNode({ pinnedNode, pinnedMessage }: ViewContext, name: string): void {
   pinnedNode.value = name;
@@ -16,10 +19,11 @@ export function releaseFocus(): void {
  * Moves the focus to the actions that a key has opened, once they are drawn. Tab would not reach them, because it passes
  * the messages in flight, and selects each.
  */
-export function focusActions(): void {
-  setTimeout(() => {
+export function focusActions(attemptsLeft = FOCUS_ATTEMPTS): void {
+  requestAnimationFrame(() => {
     const opened = document.querySelector<HTMLElement>('.pinned-actions, .stage-tools:has(form)');
-    if (opened?.contains(document.activeElement) === false) opened.focus({ preventScroll: true });
+    if (opened === null && attemptsLeft > 0) focusActions(attemptsLeft - 1);
+    else if (opened?.contains(document.activeElement) === false) opened.focus({ preventScroll: true });
   });
 }
 

@@ -5,10 +5,11 @@ import { EngineStatus } from '../../interactive/manual-controls.js';
 import { portableRepro } from '../../live/paired-run.js';
 import { autoplay } from '../../playback/keep-playing.js';
 import { quorumTitle, unusedValue, type PairView } from './pair-view.js';
+import { RequestForm } from '../../interactive/lazy-request-form.js';
 
 /** The buttons that act on both stores: each client's requests, and the partition between the sites. */
 export function PairTools({ pair, main }: PairView): JSX.Element | null {
-  const { live } = main;
+  const { live, openTool, pinnedNode } = main;
   if (live === null) return null;
   const { key, sites, homes } = pair;
   const act = (action: PageAction): void => {
@@ -29,7 +30,8 @@ export function PairTools({ pair, main }: PairView): JSX.Element | null {
   const isCut = isPartitioned(main);
   const cut: PageAction = { do: 'partition', shape: { groups: Object.values(sites) } };
   return (
-    <fieldset class="stage-tools pair-tools" aria-label="Actions for both stores">
+    <fieldset class="stage-tools pair-tools" aria-label="Actions for both stores" tabIndex={-1}>
+      {openTool.value === 'request' && pinnedNode.value === null ? <RequestForm selected={null} /> : null}
       {first}
       <button type="button" class="primary" onClick={() => act(isCut ? HEAL : cut)}>
         {isCut ? 'heal network' : 'cut network'}

@@ -1,19 +1,16 @@
 import { definedFields } from '../../../base/maps.js';
 import { ms, type Micros, type OpeningPhase } from '../../../engine/index.js';
 import { requestsOf } from '../../../engine/operations/requests-of.js';
-import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
-import { isAboutService } from '../../../harness/check/liveness.js';
 import { descriptionOf } from '../../../harness/description/system-description.js';
 import type { Scenario } from '../../../harness/index.js';
 import { FEW_NODES, recoveryTimeOf } from '../../../harness/swarm/plan-frame.js';
 import { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
-import { warningKindOf } from '../../../harness/wording/warning.js';
 import { originOf } from '../../diagnosis/repro/origin.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 import { mayVaryLoad } from '../strategies/probes/aimed-plan.js';
 import { requestsIn } from './other-requests.js';
 import { timesIn } from './plan-times.js';
-import { retimed, seedOfVariation, type Freedom } from './variation.js';
+import { mayBeExtended, retimed, seedOfVariation, type Freedom } from './variation.js';
 
 /*
  * A shrunk repro has the fewest requests that show its failure, so an edit passes it if it handles just those. Here, the
@@ -46,10 +43,9 @@ const AFTERMATHS: readonly Micros[] = [ms(200), ms(600)];
 
 /** Returns null unless handlers have violated safety, in a scenario whose load and timing the fuzzer may choose. */
 export function requestSearchOf(scenario: Scenario, repro: Repro, freedom: Freedom): RequestSearch | null {
-  const { plan, property = '' } = repro;
+  const { plan } = repro;
   const { timeline, hasWorkload, smallerCluster } = descriptionOf(scenario);
-  if (plan === undefined || isAboutService(property) || warningKindOf(property) !== undefined) return null;
-  if (!nodeKindOf(scenario.protocol).hasUserHandlers || freedom.times !== 'moved') return null;
+  if (plan === undefined || !mayBeExtended(scenario, repro) || freedom.times !== 'moved') return null;
   if (!hasWorkload || timeline.exists || !mayVaryLoad(scenario)) return null;
   const { operations, start = 0 } = scenario.clients!;
   const saved = requestsIn(repro);

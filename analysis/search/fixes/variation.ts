@@ -76,11 +76,14 @@ export function freedomOf(scenario: Scenario, repro: Repro, host: HostServices =
  * A further request may go unanswered, and a restart takes time, so neither says anything about a lack of service. Programs
  * get neither: a new client may need a session, and their steps are packets and system calls.
  */
-function extensionsOf(scenario: Scenario, repro: Repro, host: HostServices): Partial<Freedom> {
-  const { plan, property = '' } = repro;
+export function mayBeExtended({ protocol }: Scenario, { property = '' }: Repro): boolean {
   const isOfService = isAboutService(property) || warningKindOf(property) !== undefined;
-  if (plan === undefined || hasRandomWorkload(plan) || isOfService) return {};
-  if (!nodeKindOf(scenario.protocol).hasUserHandlers) return {};
+  return !isOfService && nodeKindOf(protocol).hasUserHandlers;
+}
+
+function extensionsOf(scenario: Scenario, repro: Repro, host: HostServices): Partial<Freedom> {
+  const { plan } = repro;
+  if (plan === undefined || hasRandomWorkload(plan) || !mayBeExtended(scenario, repro)) return {};
   return {
     // A copy of a follow-up request would lack its predecessor.
     ...(!hasFollowUps(scenario) && { reads: addableReads(scenario, plan), writes: addableWrites(scenario, plan) }),

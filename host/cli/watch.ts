@@ -86,9 +86,11 @@ async function runRound(
   try {
     await round({ terminal, pool, signal: cancel.signal });
   } catch (error) {
-    const isInputError = error instanceof UsageError || error instanceof CheckError;
-    if (!cancel.signal.aborted && !isInputError) throw error;
-    if (!cancel.signal.aborted && isInputError) printInputError(error, terminal);
+    // A cancelled round may end with any error.
+    if (!cancel.signal.aborted) {
+      if (!(error instanceof UsageError || error instanceof CheckError)) throw error;
+      printInputError(error, terminal);
+    }
   } finally {
     hasEnded = true;
     terminal.settle();

@@ -225,7 +225,7 @@ function objectorsTo(
     return 2 * (promisers.length - ahead.length) > nodes.length ? null : ahead;
   };
   const shown = [0, ...beginnings.map((other) => other.epoch)];
-  // Of several unseen epochs in a row, the first has the most promises.
+  // The first epoch in a series of unseen epochs has the most promises.
   const unseen = mayHaveUnseenEpochs ? shown.map((one) => one + 1).filter((one) => !shown.includes(one)) : [];
   const same = beginnings.filter((other) => sameValue(other.after, after)).map((other) => other.epoch);
   for (const next of [...same, ...unseen].sort((a, b) => a - b))

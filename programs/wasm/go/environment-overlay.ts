@@ -1,5 +1,5 @@
-// The edits of the standard library for runs with the rule `goEnvironment`. These functions work on Linux, but Go's port
-// to WASI returns errors, for which the program would be blamed.
+// The edits of the standard library for the executable's path, the user and the time zones. These functions work on Linux,
+// but Go's port to WASI returns errors, for which the program would be blamed.
 
 import { join } from 'node:path';
 import { COMPUTER, EXEC_PATH } from '../../javascript/globals/process-globals.js';

@@ -1,4 +1,4 @@
-// The edits of the standard library for runs with the rule `leanGoRuntime`. They only save time, so a release of Go in
+// The edits of the standard library that make Go's runtime leaner. They only save time, so a release of Go in
 // which one of them does not match runs without it.
 
 import { join } from 'node:path';

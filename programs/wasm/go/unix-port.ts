@@ -37,8 +37,8 @@ func SetsockoptIPMreqn(fd, level, option int, request *IPMreqn) error {
 `;
 
 /**
- * Returns the file, by its path, that gives golang.org/x/sys/unix its socket options and common signals, in runs without
- * the rule `linuxFiles`. On WASI, that package is empty, and programs use it in a `Control` function to share a port.
+ * Returns the file, by its path, that gives golang.org/x/sys/unix its socket options and common signals, in a build of
+ * the files for WASI. There, that package is empty, and programs use it in a `Control` function to share a port.
  */
 export function unixPort(packages: readonly GoPackage[]): Map<string, string> {
   const found = packages.filter(({ ImportPath, Dir }) => Dir !== undefined && UNIX_PACKAGE.test(ImportPath));

@@ -60,8 +60,8 @@ describe.skipIf(lacksGo)('Go', { timeout: BUILD_MS }, () => {
     expect(stripped.stdout).toMatch(/unsupported calls[^]*blocked goroutines/);
   });
 
-  it("runs the guide's scenario, with JavaScript between two Go nodes", async () => {
-    const guide = readFileSync(inProject('docs/guides/go-and-rust.md'), 'utf8');
+  it("runs the manual's scenario, with JavaScript between two Go nodes", async () => {
+    const guide = readFileSync(inProject('docs/reference/maelstrom.md'), 'utf8');
     const text = /```text\n([^`]*)```/.exec(guide)![1]!.replace('10s', '1s');
     cpSync(inProject('examples/maelstrom-broadcast.mjs'), place.path('node.js'));
     place.write('mixed.yaml', text.replaceAll(/\.\/\w+-node/g, inProject('bench/go-broadcast')));

@@ -1,5 +1,5 @@
-// The system calls that only ask for information, for runs with the rule `completeGoHost`. Libraries make them for
-// statistics and for probing, and cope with an error, so none of them ends a run. This group is asked first.
+// The system calls that only ask for information. Libraries make them for statistics and for probing, and cope with an
+// error, so none of them ends a run. This group is asked first.
 
 /** The options that read as 0 while nobody has set them. Setting them is refused, or has no effect. */
 const ZERO_OPTIONS = [

@@ -165,7 +165,7 @@ const SETTLING_EDIT = editOf(
 
 export const SETTLING_RECIPE = [SETTLING_HOOKS, ...SETTLING_EDIT].map(String);
 
-/** Like `addTestingHooks`, for the rule `settledGoTests`. */
+/** Like `addTestingHooks`, for the hooks that let goroutines settle after the tests. */
 export function addSettlingHooks(source: string, overlay: Map<string, string>): boolean {
   overlay.set(join(source, 'testing', 'splitbrain_settling.go'), SETTLING_HOOKS);
   return applyEdit(SETTLING_EDIT, source, overlay);

@@ -52,11 +52,11 @@ describe.skipIf(lacksGo)('a cluster in Go', { timeout: BUILD_MS }, () => {
     expect(report).toMatch(/^✗[^]*no agreed leader/);
   });
 
-  it("runs the starter client with the reference's functions, and leaves go.mod alone", async () => {
+  it("runs the starter client with the guide's functions, and leaves go.mod alone", async () => {
     const folder = folderWith(REPOSITORY);
     const file = `${folder}/splitbrain/scenario.yaml`;
     await output('init', folder, ...nodeFlags(''));
-    const [, functions] = /```go\n([^]*?)```/.exec(read('../../../../docs/reference/clusters.md'))!;
+    const [, functions] = /```go\n([^]*?)```/.exec(read('../../../../docs/guides/clusters.md'))!;
     edit(`${folder}/splitbrain/client.go`, (text) => text.replace(/^func write[^]*(?=^func main)/m, functions!));
     uncommentWorkload(file);
     // The store is not replicated.

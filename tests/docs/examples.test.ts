@@ -83,8 +83,7 @@ describe('the instructions for readers', () => {
   it('the files of `splitbrain new` compile', () => expect(found('splitbrain new')).toEqual([]));
 
   it('a protocol with its scenario runs from its file', { timeout: TIMEOUT_MS }, () => {
-    const { path } = examples.find((example) => example.path.endsWith('-exploring-md-1/election.ts'))!;
-    const { status, output } = project.type(`npx splitbrain run ${path}`);
+    const { status, output } = project.type('npx splitbrain run my-register/scenario.ts');
     expect([status, output]).toEqual([0, expect.stringMatching(/^✓ /)]);
   });
 

@@ -227,3 +227,40 @@ describe.each(['scenario.yaml', 'balanced.yaml'])('the example orders/%s', (name
     await expectNoFailure(fixed, { seeds: 2 });
   });
 });
+
+describe('programs as the producer and the consumer of a log', () => {
+  const producer = `splitbrain.serve({
+    send: (message, { session }) => splitbrain.call('log', 'send', message, { session }),
+    read: ({ key }) => splitbrain.call('cache', 'read', { key }),
+  });`;
+  const consumer = `splitbrain.serve({
+    async consume({ key, value }, { session }) {
+      await splitbrain.call('db', 'append', { key, value }, process.env.IDEMPOTENT ? { session } : {});
+      await splitbrain.call('cache', 'invalidate', { key });
+    },
+  });`;
+  const pipeline = `parts:
+  api: { programs: ./producer.js, requests: [send, read], uses: { log: log, cache: cache } }
+  log: { protocol: partitioned-log, nodes: 5, uses: { backend: worker }, options: { request: consume } }
+  worker: { programs: ./consumer.js, requests: [consume], uses: { db: db, cache: cache } }
+  cache: { protocol: caching, uses: { store: db } }
+  db: { protocol: lsm-tree }
+clients:
+  count: 2
+  retry: true
+  operations: [{ request: send, args: { key: $key, value: $unique } }, { request: read }]
+faults: [{ do: crash, target: worker, when: { delivered: 'request:append', nth: 3 }, for: 100ms }]
+check: { workload: pipeline, settle: 3s }
+`;
+  const files = { 'producer.js': producer, 'consumer.js': consumer };
+
+  test('duplicate a message if the consumer crashes after its write', async () => {
+    const { violations } = await run(await load(pipeline, files));
+    expect(violations.map(({ property }) => property)).toEqual(['duplicated']);
+  });
+
+  test('do not if the consumer passes its session on', async () => {
+    const idempotent = pipeline.replace('requests: [consume]', "$&, env: { IDEMPOTENT: '1' }");
+    expect((await run(await load(idempotent, files))).verdict).toBe('ok');
+  });
+});

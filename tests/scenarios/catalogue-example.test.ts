@@ -49,10 +49,10 @@ describe('docs/reference/scenarios.md', () => {
 
 const page = (name: string): string => readFileSync(new URL(`docs/reference/${name}`, root), 'utf8');
 
-it('docs/guides/experiments.md lists every experiment', () => {
+it('docs/reference/experiments.md lists every experiment', () => {
   const experiments = catalogue.filter(({ kind }) => kind === 'experiment').map(({ name }) => `\`${name}\``);
   expect(experiments.length).toBeGreaterThan(0);
-  expect(experiments.filter((name) => !page('../guides/experiments.md').includes(name))).toEqual([]);
+  expect(experiments.filter((name) => !page('experiments.md').includes(name))).toEqual([]);
 });
 
 // tests/host/cli/list-command.test.ts checks that `list bug` lists every bug.

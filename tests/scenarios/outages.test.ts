@@ -6,7 +6,7 @@ import { named } from './catalogue-runs.js';
 
 const REPAIRED = '-repaired';
 const outages = outageScenarios.map(({ name }) => name).filter((name) => !name.endsWith(REPAIRED));
-const manual = readFileSync(new URL('../../docs/guides/outages.md', import.meta.url), 'utf8');
+const manual = readFileSync(new URL('../../docs/reference/outages.md', import.meta.url), 'utf8');
 
 /** Returns the parts of a scenario that a repair must not change. */
 function world({ nodes, network, faults, until, published }: Scenario): unknown {

@@ -4,7 +4,7 @@ import { definitions } from '../../scenarios/generated/catalogue.js';
 import { currentText, type Files } from './checkout.js';
 
 const PROTOCOLS = 'protocols/README.md';
-const EXPERIMENTS = 'docs/guides/experiments.md';
+const EXPERIMENTS = 'docs/reference/experiments.md';
 
 /** Adds a row for each protocol and experiment that the manual lacks. Existing rows stay, so they can be reworded. */
 export function manualTables(): Files {

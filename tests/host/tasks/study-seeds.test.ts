@@ -59,7 +59,7 @@ it('the coverage is as the guide states', () => {
     });
     return `| ${cells.join(' | ')} |`;
   });
-  const guide = readFileSync(new URL('../../../docs/guides/studies.md', import.meta.url), 'utf8');
+  const guide = readFileSync(new URL('../../../docs/reference/studies.md', import.meta.url), 'utf8');
   const stated = /\| Values \|.*\n.*\n((?:\|.*\n)+)/.exec(guide)![1]!;
   expect(
     stated

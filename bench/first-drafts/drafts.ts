@@ -23,6 +23,9 @@ export const HELD_OUT_DRAFTS: readonly string[] = [
 /** Protocols other than key-value stores, which only measure the search. They were measured once. */
 const SERVICES_HELD_OUT_DRAFTS: readonly string[] = ['deduplicating-queue', 'id-allocator', 'job-leases'];
 
+/** More protocols with safety bugs from public reports, which only measure the search. Do not tune on them. */
+const REPORTS_HELD_OUT_DRAFTS: readonly string[] = ['config-watch', 'image-registry', 'login-sessions'];
+
 /** The protocols with liveness bugs on which the checks for stalls were tuned. */
 export const LIVENESS_TUNING_DRAFTS: readonly string[] = ['shards', 'small-raft', 'xa'];
 
@@ -52,6 +55,7 @@ export const DRAFT_SETS: Readonly<Record<string, readonly string[]>> = {
   'held-out': HELD_OUT_DRAFTS,
   tuning: TUNING_DRAFTS,
   'services-held-out': SERVICES_HELD_OUT_DRAFTS,
+  'reports-held-out': REPORTS_HELD_OUT_DRAFTS,
   'liveness-held-out': LIVENESS_HELD_OUT_DRAFTS,
   'liveness-tuning': LIVENESS_TUNING_DRAFTS,
   'shapes-held-out': SHAPES_HELD_OUT_DRAFTS,
@@ -64,6 +68,7 @@ export const DRAFT_SETS: Readonly<Record<string, readonly string[]>> = {
 
 const YAML_DRAFTS: readonly string[] = [
   ...SERVICES_HELD_OUT_DRAFTS,
+  ...REPORTS_HELD_OUT_DRAFTS,
   ...SHAPES_TUNING_DRAFTS,
   ...SHAPES_HELD_OUT_DRAFTS,
   ...MEMBERSHIP_TUNING_DRAFTS,

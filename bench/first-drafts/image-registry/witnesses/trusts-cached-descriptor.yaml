@@ -1,0 +1,14 @@
+name: trusts-cached-descriptor
+summary: The server finds a layer in the catalog, and gets it again after it was collected.
+protocol: ../protocol.ts
+bug: trusts-cached-descriptor
+nodes: [catalog, store, collector, api1]
+until: 2s
+network: { latency: 2ms }
+check: { consistency: linearizable, model: ../model.ts }
+script:
+  - { at: 100ms, client: c1, request: push, args: { key: x, layer: alpine }, target: api1 }
+  - { at: 150ms, client: c1, request: push, args: { key: x, layer: alpine }, target: api1 }
+  - { at: 200ms, client: c1, request: untag, args: { key: x }, target: api1 }
+  - { at: 600ms, client: c1, request: push, args: { key: y, layer: alpine }, target: api1 }
+  - { at: 700ms, client: c1, request: pull, args: { key: y }, target: api1 }

@@ -1,13 +1,13 @@
 import { SourceMap, type SourceMapPayload } from 'node:module';
 
-const INLINE_MAP = '//# sourceMappingURL=data:application/json;base64,';
+export const INLINE_MAP = '//# sourceMappingURL=data:application/json;base64,';
 
 interface LineAndColumn {
   readonly line: number;
   readonly column: number;
 }
 
-/** The JavaScript of each file that tsc has compiled. Its source map is decoded on first use. */
+/** The JavaScript of each TypeScript file that has a source map. The map is decoded on first use. */
 export const compilerOutputs = new Map<string, { readonly code: string; map?: SourceMap }>();
 
 /** Records the code that runs for a TypeScript file. */

@@ -1,16 +1,17 @@
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type TypeScript from 'typescript';
 import { cachedByPath } from '../file-cache.js';
-import { syntaxFailure } from '../load-failure.js';
-import { manifestIn, packageFolders, realPath } from '../source-files.js';
+import { LoadFailure, syntaxFailure, type Position } from '../load-failure.js';
+import { manifestIn, packageFolders, realPath, type Manifest } from '../source-files.js';
 import type { CompilerOptions } from './tsconfig.js';
 
 /** An installed `typescript` package. Loading it takes about a second, so its version is known without that. */
 export interface Compiler {
   readonly folder: string;
   readonly version: string;
-  /** False for the copy that comes with splitbrain. */
+  /** False if it may have been installed only for splitbrain, so that the code was not written for its defaults. */
   readonly isProjects: boolean;
 }
 
@@ -24,6 +25,10 @@ export interface Compilation {
 
 /** Version 7 has no JavaScript API, and those before 4.7 do not know Node's module formats. */
 const SUPPORTED = /^(4\.[7-9]|[56])\./;
+/** The name under which a project installs version 6, if its `typescript` is an unsupported one. */
+const ALIAS = 'typescript-6';
+/** Installing the alias takes over the command `tsc`, and the rebuild gives it back to the project's own version. */
+const INSTALL_ALIAS = `npm install --save-dev ${ALIAS}@npm:typescript@6 && npm rebuild typescript`;
 /** The options that only decide where the output goes, and whether it is checked. */
 const OUTPUT_OPTIONS =
   `noEmit noEmitOnError emitDeclarationOnly declaration declarationMap composite incremental outFile out
@@ -31,15 +36,39 @@ const OUTPUT_OPTIONS =
 
 const require = createRequire(import.meta.url);
 
-/** Returns the compiler for the files of a folder. */
-export const compilerFor = cachedByPath((start): Compiler => {
-  const own = dirname(require.resolve('typescript/package.json'));
-  const installed = packageFolders(start)
-    .map((folder) => manifestIn(join(folder, 'typescript')))
-    .find(Boolean);
-  const folder = SUPPORTED.test(String(installed?.version)) ? realPath(installed!.folder) : own;
-  return { folder, version: String(manifestIn(folder)!.version), isProjects: folder !== own };
+/** Returns the compiler for the files of a folder, or undefined if no supported version is installed. */
+export const compilerFor = cachedByPath((start): Compiler | undefined => {
+  const ofProject = supportedPackage(start, 'typescript');
+  const peer = supportedPackage(dirname(fileURLToPath(import.meta.url)), 'typescript');
+  const found = ofProject ?? supportedPackage(start, ALIAS) ?? peer;
+  return found && { ...found, isProjects: found === ofProject && found.folder !== peer?.folder };
 });
+
+function supportedPackage(start: string, name: string): Omit<Compiler, 'isProjects'> | undefined {
+  const manifest = installedPackage(start, name);
+  if (manifest === undefined || !SUPPORTED.test(String(manifest.version))) return undefined;
+  return { folder: realPath(manifest.folder), version: String(manifest.version) };
+}
+
+function installedPackage(start: string, name: string): Manifest | undefined {
+  return packageFolders(start)
+    .map((folder) => manifestIn(join(folder, name)))
+    .find(Boolean);
+}
+
+/** @param syntax what needs the compiler, such as "a decorator" */
+export function missingCompiler(syntax: string, position: Position): LoadFailure {
+  const other = installedPackage(dirname(position.file), 'typescript');
+  const hint =
+    other === undefined
+      ? 'run npm install --save-dev typescript@6'
+      : `splitbrain cannot use your TypeScript ${String(other.version)}, so add version 6 beside it: ${INSTALL_ALIAS}`;
+  return new LoadFailure(`${syntax} needs the compiler of TypeScript 4.7 to 6, which is not installed`, {
+    code: 'ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX',
+    hint,
+    position,
+  });
+}
 
 export function loadCompiler({ folder }: Compiler): typeof TypeScript {
   return require(folder) as typeof TypeScript;

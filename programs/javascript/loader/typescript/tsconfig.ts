@@ -7,9 +7,15 @@ import { nativePath, posixPath } from '../../../../base/node/native-paths.js';
 export interface CompilerOptions {
   readonly configFile?: string;
   readonly module?: string;
+  readonly esModuleInterop?: boolean;
+  readonly experimentalDecorators?: boolean;
   readonly emitDecoratorMetadata?: boolean;
   readonly isolatedModules?: boolean;
   readonly verbatimModuleSyntax?: boolean;
+  readonly jsx?: string;
+  readonly jsxFactory?: string;
+  readonly jsxFragmentFactory?: string;
+  readonly jsxImportSource?: string;
   readonly baseUrl?: string;
   readonly paths?: Readonly<Record<string, readonly string[]>>;
   /** The folder of the file that sets `paths`. */

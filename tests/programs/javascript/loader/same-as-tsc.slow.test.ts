@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
+import { compilerFor } from '../../../../programs/javascript/loader/typescript/compiler.js';
 import { folderWith, printed, runPrograms } from '../../programs.js';
 
 const require = createRequire(import.meta.url);
@@ -76,6 +77,17 @@ test("the project's own compiler runs again only after a change to the types", a
   expect(await after('b.txt', '')).toEqual(['design:type Object', 1]);
   expect(await after('id.d.ts', 'type Id = number;')).toEqual(['design:type Number', 2]);
   expect(await after('id.d.ts', 'type Id = string;')).toEqual(['design:type String', 3]);
+});
+
+test.each([
+  ['5.9.2', '5.9.2'],
+  ['7.0.2', '6.0.1'],
+])('a project with TypeScript %s and the alias of 6.0.1 is compiled by %s', (own, chosen) => {
+  const folder = folderWith({
+    'node_modules/typescript/package.json': JSON.stringify({ version: own }),
+    'node_modules/typescript-6/package.json': '{ "version": "6.0.1" }',
+  });
+  expect(compilerFor(folder)?.version).toBe(chosen);
 });
 
 test('an exception in code that tsc has moved has the lines of the source', async () => {

@@ -1,4 +1,4 @@
-// Each sample was written by an earlier release. Never write one again. Campaigns, checkpoints and recordings have their
+// Each sample was written by a release. Never write one again. Campaigns, checkpoints and recordings have their
 // own tests.
 
 import { cpSync } from 'node:fs';
@@ -48,4 +48,14 @@ it('a repro of model: self still fails', async () => {
     cpSync(golden(source), place.path(name));
   const { status, stdout } = await place.run(['replay', 'counter.json']);
   expect([status, stdout]).toEqual([1, expect.stringContaining('no recovery')]);
+});
+
+it("a repro of release 2.0, whose script has a session's choices, still fails", async () => {
+  const { status, stdout } = await place.run(['replay', golden('release-2.0/session-repro.json'), '--json']);
+  expect([status, JSON.parse(stdout).failure]).toEqual([1, 'there']);
+});
+
+it('a trace of release 2.0 replays to its violation', async () => {
+  const { status, stdout } = await place.run(['replay', golden('release-2.0/trace.jsonl'), '--json']);
+  expect([status, JSON.parse(stdout).same]).toEqual([1, true]);
 });

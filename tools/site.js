@@ -27,6 +27,7 @@ function modifiedMs(/** @type {string} */ path) {
 if (modifiedMs('tools/site/node_modules/.package-lock.json') < modifiedMs('tools/site/package-lock.json'))
   run('npm', 'ci', '--prefix', 'tools/site', '--include=dev', '--ignore-scripts', '--no-audit', '--no-fund');
 node('tools/build.js', 'code', 'page');
+node('node_modules/typedoc/bin/typedoc');
 node('--import', './tools/register-typescript.js', 'tools/site/generate.ts');
 node('tools/site/node_modules/vitepress/bin/vitepress.js', 'build', 'tools/site');
 console.log('The site is in tools/site/dist. `npx splitbrain open` serves it.');

@@ -10,16 +10,7 @@ const FIRST_STEPS = /^(README\.md|docs\/guides\/tutorial\.md|examples\/|host\/cl
 const IMPORT = /^import (?:type )?\{([^}]*)\} from '(splitbrain(?:\/[\w-]+)?)'/gm;
 
 it('docs/reference/api.md has only rows that are understood', () => {
-  expect(listed).toHaveLength(tree.get('docs/reference/api.md')!.match(/^\| \[/gm)!.length);
-});
-
-// CI checks that the generated reference matches the code.
-it.each(listed)('$name links to its entry in $path', ({ name, link, path }) => {
-  const page = `api/${path.replace('/', '.')}.md`;
-  const headings = [...tree.get(`docs/reference/${page}`)!.matchAll(/^### (\w+)(?:\(\))?$/gm)].map(([, one]) => one!);
-  const position = headings.filter((one) => one.toLowerCase() === name.toLowerCase()).indexOf(name);
-  expect(position).not.toBe(-1);
-  expect(link).toBe(`${page}#${name.toLowerCase()}${position === 0 ? '' : `-${position}`}`);
+  expect(listed).toHaveLength(tree.get('docs/reference/api.md')!.match(/^\| (?!Export |---)/gm)!.length);
 });
 
 it('the README, the tutorial, the examples and the templates import only exports from that page', () => {

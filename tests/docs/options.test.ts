@@ -1,51 +1,54 @@
 import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import ts from 'typescript';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { protocols } from '../../harness/index.js';
 
-const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
+const root = fileURLToPath(new URL('../../', import.meta.url));
 
 /** Returns the names in code spans such as `mode` and `mode: synchronous`. */
 const namesIn = (text: string): string[] => [...text.matchAll(/`(\w+)[`:]/g)].map(([, name]) => name!);
 
-/** Returns the name and the description of each option that has a description on a page of the API reference. */
-function optionsIn(reference: string): { name: string; description: string }[] {
-  const tables = reference.split('\n### ').filter((section) => /^\w+Options\n/.test(section));
-  const rows = [
-    ...tables.join('\n').split('\n'),
-    ...reference.split('\n').filter((row) => row.includes('| `options.')),
-  ];
-  return rows.flatMap((row) => {
-    const [, name, description] = /`(?:options\.)?(\w+)` \| .+ \| (.{2,}) \|$/.exec(row) ?? [];
-    return name === undefined ? [] : [{ name, description: description! }];
+const pages = protocols.map(({ name, options }) => {
+  const readme = readFileSync(`${root}protocols/${name}/README.md`, 'utf8');
+  const [, file, type = ''] = /^\[Options\]\((.+\.ts)#(\w+)\)/m.exec(readme) ?? [];
+  if (file === undefined) throw new Error(`protocols/${name}/README.md has no link such as [Options](shape.ts#NAME)`);
+  return { name, options: options as Record<string, unknown>, readme, file: `${root}protocols/${name}/${file}`, type };
+});
+
+const program = ts.createProgram(
+  pages.map(({ file }) => file),
+  { module: ts.ModuleKind.NodeNext, lib: ['lib.es5.d.ts'], types: [] },
+);
+const checker = program.getTypeChecker();
+
+/** Returns the options that have a doc comment. The type is either that of the options, or the protocol's shape. */
+function optionsIn({ file, type }: { file: string; type: string }): { name: string; description: string }[] {
+  const module = checker.getSymbolAtLocation(program.getSourceFile(file)!)!;
+  const declared = checker.getDeclaredTypeOfSymbol(checker.tryGetMemberInModuleExports(type, module)!);
+  const field = declared.getProperty('options');
+  const options = field === undefined ? declared : checker.getTypeOfSymbol(field);
+  return options.getProperties().flatMap((option) => {
+    const description = ts.displayPartsToString(option.getDocumentationComment(checker)).replaceAll(/\s+/g, ' ');
+    return description === '' ? [] : [{ name: option.name, description }];
   });
 }
 
-const pages = protocols.map(({ name, options }) => ({
-  name,
-  options: options as Record<string, unknown>,
-  reference: `docs/reference/api/protocols.${name}.protocol.md`,
-}));
+it.each(pages)('the README of $name, or the type that it links to, describes every option', (page) => {
+  // An option may be described in the comment of another. The description of a range is at its minimum.
+  const described = optionsIn(page)
+    .flatMap(({ name, description }) => [name, name.replace(/Min$/, 'Max'), ...namesIn(description)])
+    .concat(namesIn(page.readme));
+  expect(Object.keys(page.options).filter((option) => !described.includes(option))).toEqual([]);
+});
 
-it.each(pages)(
-  'the README of $name, or the API reference that it links to, describes every option',
-  ({ name, options, reference }) => {
-    const readme = read(`protocols/${name}/README.md`);
-    expect(readme).toContain(`(../../${reference})`);
-    // An option may be described in the row of another. The description of a range is in the row of its minimum.
-    const described = optionsIn(read(reference))
-      .flatMap((row) => [row.name, row.name.replace(/Min$/, 'Max'), ...namesIn(row.description)])
-      .concat(namesIn(readme));
-    expect(Object.keys(options).filter((option) => !described.includes(option))).toEqual([]);
-  },
-);
-
-it('the defaults that the API reference states are those of the protocols', () => {
-  const stated = pages.flatMap(({ name: protocol, options, reference }) =>
-    optionsIn(read(reference)).flatMap(({ name, description }) => {
+it('the defaults that the doc comments state are those of the protocols', () => {
+  const stated = pages.flatMap((page) =>
+    optionsIn(page).flatMap(({ name, description }) => {
       const [, code, plain] = /\bDefault (?:`(.+?)`|([\w.]*\w))/.exec(description) ?? [];
       const shown = code ?? plain;
-      return shown === undefined ? [] : [{ option: `${protocol} ${name}`, shown, actual: options[name] }];
+      return shown === undefined ? [] : [{ option: `${page.name} ${name}`, shown, actual: page.options[name] }];
     }),
   );
   expect(stated).not.toEqual([]);

@@ -62,12 +62,10 @@ function runWithFakeNpm(failing: string, ...args: string[]) {
   const folder = mkdtempSync(join(tmpdir(), 'splitbrain-ci-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   for (const file of ['.ci/run', 'tools/v8-flags.js', 'package.json']) cpSync(root + file, join(folder, file));
-  mkdirSync(join(folder, 'docs/reference/api'), { recursive: true });
   const bin = join(folder, 'splitbrain-ci/nodejs-24/alone');
   mkdirSync(bin, { recursive: true });
   symlinkSync(process.execPath, join(bin, 'node'));
   const npm = `#!/usr/bin/env bash
-    if [[ $* == *' docs -- --out '* ]]; then mkdir "\${@: -1}"; fi
     [[ " $* " != *' ${failing} '* ]]`;
   writeFileSync(join(bin, 'npm'), npm, { mode: 0o755 });
 

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { documentsOf, proseOf, unfenced, type Tree } from './repository.js';
 
-/** Reports links and images that point to a missing file or heading. */
+/** Reports links and images that point to a missing file or heading, or to a name that a source file does not export. */
 export function brokenLinks(tree: Tree, exists: (path: string) => boolean): string[] {
   return documentsOf(tree).flatMap(([path, text]) =>
     [...proseOf(text).matchAll(/\]\(\s*<?([^)\s>]+)>?(?:\s+"[^"]*")?\s*\)/g)].flatMap(([, link]) => {
@@ -11,7 +11,9 @@ export function brokenLinks(tree: Tree, exists: (path: string) => boolean): stri
       const to = file === '' ? path : posix.normalize(posix.join(posix.dirname(path), file)).replace(/\/$/, '');
       if (to.startsWith('..') || !exists(to)) return [`${path}: ${target} does not exist`];
       const page = tree.get(to);
-      if (anchor === undefined || anchor === '' || page === undefined || !to.endsWith('.md')) return [];
+      if (anchor === undefined || anchor === '' || page === undefined) return [];
+      if (to.endsWith('.ts')) return exportsOf(page).includes(anchor) ? [] : [`${path}: ${target}: no such export`];
+      if (!to.endsWith('.md')) return [];
       return anchorsOf(page).has(anchor) ? [] : [`${path}: ${target}: no such heading`];
     }),
   );
@@ -19,12 +21,18 @@ export function brokenLinks(tree: Tree, exists: (path: string) => boolean): stri
 
 const INDEXES = ['docs/README.md', 'docs/reference/README.md'];
 
-/** Reports the hand-written pages in docs/ that are missing from both indexes, and so from the site's sidebar. */
+/** Reports the pages in docs/ that are missing from both indexes, and so from the site's sidebar. */
 export function unlistedPages(tree: Tree): string[] {
   const pagesIn = (index: string): string[] =>
     [...(tree.get(index) ?? '').matchAll(/^- \[.+?\]\((.+?)\)/gm)].map(([, link]) => posix.join(index, '..', link!));
   const listed = new Set([...INDEXES, ...INDEXES.flatMap(pagesIn)]);
-  return [...tree.keys()].filter((path) => /^docs\/(?!reference\/api\/).*\.md$/.test(path) && !listed.has(path));
+  return [...tree.keys()].filter((path) => /^docs\/.*\.md$/.test(path) && !listed.has(path));
+}
+
+function exportsOf(source: string): string[] {
+  return [...source.matchAll(/^export (?:async )?(?:interface|type|class|function|const) (\w+)/gm)].map(
+    ([, name]) => name!,
+  );
 }
 
 function anchorsOf(markdown: string): Set<string> {

@@ -9,9 +9,11 @@ const tree = readTree();
 const planted = (files: Record<string, string>): Tree => new Map(Object.entries(files));
 const known = (files: Tree) => (path: string) =>
   [...files.keys()].some((one) => one === path || one.startsWith(`${path}/`));
+/** The API reference exists only where someone has generated it. */
+const isInRepository = (path: string): boolean => existsSync(root + path) && !path.startsWith('docs/reference/api/');
 
 describe('the documents', () => {
-  it('have no broken links', () => expect(brokenLinks(tree, (path) => existsSync(root + path))).toEqual([]));
+  it('have no broken links', () => expect(brokenLinks(tree, isInRepository)).toEqual([]));
   it('are all listed in an index', () => expect(unlistedPages(tree)).toEqual([]));
   it("map each paper's steps to code and tests", () => expect(protocolsWithoutTable(tree)).toEqual([]));
 });
@@ -21,15 +23,21 @@ describe('links', () => {
     'README.md':
       '[a](docs/a.md) [b](docs/a.md#two-words) [c](#top) [d](docs) [e](https://x.example/y) `[f](none.md)`\n# Top\n',
     'docs/a.md': '# Two *words*\n[back](../README.md "home")\n```\n[g](none.md)\n```\n',
+    'docs/c.md': '[h](../a.ts#Shape)',
+    'a.ts': 'export interface Shape {}\ninterface Hidden {}\n',
   });
   it('pass if their targets exist', () => expect(brokenLinks(pages, known(pages))).toEqual([]));
-  it.each(['[x](none.md)', '![x](none.png)', '[x](a.md#three)', '[x](#nowhere)', '[x](../../outside.md)'])(
-    'detects the broken link %s',
-    (link) => {
-      const broken = new Map([...pages, ['docs/b.md', link]]);
-      expect(brokenLinks(broken, known(broken))).toHaveLength(1);
-    },
-  );
+  it.each([
+    '[x](none.md)',
+    '![x](none.png)',
+    '[x](a.md#three)',
+    '[x](#nowhere)',
+    '[x](../../outside.md)',
+    '[x](../a.ts#Hidden)',
+  ])('detects the broken link %s', (link) => {
+    const broken = new Map([...pages, ['docs/b.md', link]]);
+    expect(brokenLinks(broken, known(broken))).toHaveLength(1);
+  });
 });
 
 it('detects a page that no index lists', () => {

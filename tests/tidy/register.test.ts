@@ -4,15 +4,11 @@ import { protocols } from '../../protocols/built-in.js';
 import { currentText, root } from '../../tools/register/checkout.js';
 import { inImportOrder } from '../../tools/register/import-lists.js';
 import { withRows } from '../../tools/register/manual-tables.js';
-import { missingFromReference, STEPS } from '../../tools/register/register.js';
+import { STEPS } from '../../tools/register/register.js';
 
 it.each(Object.entries(STEPS))('`npm run register` has updated %s', async (_, step) => {
   for (const [path, text] of Object.entries(await step()))
     expect(currentText(path), `${path} is out of date: run \`npm run register\``).toBe(text);
-});
-
-it('`npm run register` has added every protocol to the API reference', async () => {
-  expect(await missingFromReference()).toEqual([]);
 });
 
 it('each folder in protocols/ holds the protocol of that name', () => {

@@ -37,9 +37,9 @@ function listFolder(folder: string, inherited: readonly string[] = ['/.git']): s
   });
 }
 
-/** The handwritten Markdown files, with their text. The API reference is generated from doc comments. */
+/** The Markdown files, with their text. */
 export function documentsOf(tree: Tree): [string, string][] {
-  return [...tree].filter(([path]) => path.endsWith('.md') && !/^(tests\/fixtures|docs\/reference\/api)\//.test(path));
+  return [...tree].filter(([path]) => path.endsWith('.md') && !path.startsWith('tests/fixtures/'));
 }
 
 /** A fenced block of a Markdown file. */

@@ -1,8 +1,7 @@
 // `npm run register` updates every file that lists the protocols, the scenarios or the kinds of fault.
 // tests/tidy/register.test.ts fails if one of them is out of date.
 
-import { spawnSync } from 'node:child_process';
-import { existsSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { currentText, root, type Files } from './checkout.js';
 import { importLists } from './import-lists.js';
@@ -15,13 +14,6 @@ export const STEPS: Readonly<Record<string, () => Promise<Files>>> = {
   'the digests of planted bugs': async () => (await import('./planted-bug-digests.js')).plantedBugDigestsFile(),
 };
 
-/** Returns the protocols that have no page in the API reference. */
-export async function missingFromReference(): Promise<string[]> {
-  const { protocols } = await import('../../protocols/built-in.js');
-  const names = protocols.map(({ name }) => name);
-  return names.filter((name) => !existsSync(`${root}docs/reference/api/protocols.${name}.protocol.md`));
-}
-
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   for (const step of Object.values(STEPS)) {
     for (const [path, text] of Object.entries(await step())) {
@@ -29,11 +21,5 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
       writeFileSync(root + path, text);
       process.stdout.write(`updated ${path}\n`);
     }
-  }
-  // Typedoc takes a minute, so it runs only for a new protocol. After other changes, use `npm run docs`.
-  if ((await missingFromReference()).length > 0) {
-    process.stdout.write('updating docs/reference/api\n');
-    const typedoc = spawnSync(process.execPath, ['node_modules/typedoc/bin/typedoc'], { cwd: root, stdio: 'inherit' });
-    process.exitCode = typedoc.status ?? 1;
   }
 }

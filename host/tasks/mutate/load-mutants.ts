@@ -74,7 +74,8 @@ function requireUserHandlers(target: string, { protocol }: Pick<Scenario, 'proto
 /** Returns the scenarios that run a built-in protocol, with that protocol loaded from its source files. */
 function withSourceOf(name: string, scenarios: readonly Scenario[], loaders: InstrumentingLoaders): Scenario[] {
   const file = sourceOf(name);
-  if (!existsSync(file))
+  // The package has a few source files for the manual's links, but not their imports.
+  if (!existsSync(new URL('../protocols/built-in.ts', dist)))
     throw new UsageError(
       'mutate',
       `the source code of ${name} is not included in this installation`,

@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { CatalogueOverview } from '../../../teaching/catalogue/overview.js';
 import { writeAddress } from '../../../visualizer/source/address.js';
+import { REFERENCE, withReferenceLinks } from './reference-links.js';
 
 export const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 
@@ -39,6 +40,7 @@ export function documentPages(overview: CatalogueOverview): { pages: Pages; asse
     .filter((path) => path.endsWith('.md'))
     .map((path) => `docs/${path.replaceAll('\\', '/')}`);
   const files = new Set(['README.md', ...docs.sort()]);
+  const reference = new Map(docs.filter((path) => path.startsWith(REFERENCE)).map((path) => [path, readFile(path)]));
   const pages: Pages = new Map();
   const assets = new Map<string, Uint8Array>();
   // The loop also visits the files that it adds.
@@ -47,16 +49,19 @@ export function documentPages(overview: CatalogueOverview): { pages: Pages; asse
       assets.set(file, readFileSync(ROOT + file));
       continue;
     }
-    const relinked = markdownOf(file).replace(LINK, (match, link: string | undefined) => {
-      if (link === undefined) return match;
-      const target = posix.join(posix.dirname(file), link).replace(/\/$/, '');
-      if (target.startsWith('..') || !existsSync(ROOT + target))
-        throw new Error(`${file} links to ${link}, which is not in the repository`);
-      const fragment = visualizerFragment(target, overview);
-      if (fragment !== null) return `](./${linkBetween(pathInSite(file), 'visualizer.html')}${fragment}`;
-      files.add(target);
-      return `](./${linkBetween(pathInSite(file), pathInSite(target))}`;
-    });
+    const relinked = withReferenceLinks(file, markdownOf(file), reference).replace(
+      LINK,
+      (match, link: string | undefined) => {
+        if (link === undefined) return match;
+        const target = posix.join(posix.dirname(file), link).replace(/\/$/, '');
+        if (target.startsWith('..') || !existsSync(ROOT + target))
+          throw new Error(`${file} links to ${link}, which is not in the repository`);
+        const fragment = visualizerFragment(target, overview);
+        if (fragment !== null) return `](./${linkBetween(pathInSite(file), 'visualizer.html')}${fragment}`;
+        files.add(target);
+        return `](./${linkBetween(pathInSite(file), pathInSite(target))}`;
+      },
+    );
     pages.set(pathInSite(file), relinked);
   }
   return { pages, assets };

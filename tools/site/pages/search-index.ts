@@ -2,6 +2,7 @@ import type { CatalogueOverview } from '../../../teaching/catalogue/overview.js'
 import type { SearchEntry } from '../../../teaching/catalogue/ranking.js';
 import { searchEntries } from '../../../teaching/catalogue/search-entries.js';
 import { titleOf, type Pages } from './documents.js';
+import { REFERENCE } from './reference-links.js';
 import { slugOf } from './slug.js';
 
 /** Returns an entry for each section of each page, and for each lesson, exercise and scenario. */
@@ -25,7 +26,7 @@ function entriesOf(path: string, markdown: string): SearchEntry[] {
     slugCounts.set(slugOf(title), count + 1);
     const anchored = `${href}#${slugOf(title)}${count === 0 ? '' : `-${count}`}`;
     // Only the names of exports are indexed in the API reference, whose tables would double the size of the index.
-    if (path.startsWith('docs/reference/api/'))
+    if (path.startsWith(REFERENCE))
       return marks === '###' ? [{ kind: 'API', title, summary: pageTitle, text: '', href: anchored }] : [];
     if (marks !== '#') return [{ kind: 'section', title, summary: pageTitle, text, href: anchored }];
     const summary = text.split(/(?<=\.) /, 1)[0]!;

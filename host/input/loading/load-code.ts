@@ -189,7 +189,7 @@ function adaptToTestRunner(): void {
 
 /** Most files need only `defineScenario` from `splitbrain/scenarios`, which would load every protocol and scenario. */
 function withoutUnusedCatalogue(code: string): string {
-  const [statement, name] = /\bvar (\w+) = await jitiImport\("splitbrain\/scenarios"\);/.exec(code) ?? [];
+  const [statement, name] = /\bvar (\w+) = (?:await jitiImport|require)\("splitbrain\/scenarios"\);/.exec(code) ?? [];
   if (statement === undefined) return code;
   const hasOtherUse = new RegExp(`\\b${name!}\\b(?!\\.defineScenario\\b)`).test(code.replace(statement, ''));
   return hasOtherUse ? code : code.replace(statement, statement.replace('splitbrain/scenarios', DEFINING_ALIAS));

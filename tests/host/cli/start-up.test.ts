@@ -59,6 +59,23 @@ it('a scenario file is compiled once, and does not load the catalogue for `defin
   expect(loaded()).toEqual(['define-scenario.js']);
 });
 
+it('a campaign does not load the catalogue for `defineScenario` either', ({ onTestFinished }) => {
+  const place = new Workplace();
+  onTestFinished(() => place.remove());
+  place.write('toy.ts', toyScenario({}));
+  const hooks = `import { writeSync } from 'node:fs';
+    export function load(url, context, next) {
+      writeSync(2, url + '\\n');
+      return next(url, context);
+    }`;
+  const register = `import { register } from 'node:module'; register(${JSON.stringify(asModule(hooks))});`;
+  const words = ['--import', asModule(register), bin, 'fuzz', 'toy.ts', '--runs', '2'];
+  const { stderr } = spawnSync(process.execPath, words, { encoding: 'utf8', cwd: place.folder });
+  // This job evaluates the user's file a second time.
+  expect(stderr).toMatch(/\/outside-state-job-/);
+  expect(stderr.includes('api/scenarios.js')).toBe(false);
+});
+
 it('looking up one scenario does not build the rest of the catalogue', () => {
   const scenarios = new URL('../../../dist/api/scenarios.js', import.meta.url);
   const program = `import { catalogue, scenarioNamed } from ${JSON.stringify(scenarios.href)};

@@ -22,7 +22,7 @@ const PARTS = {
   // `npm test`. These tests need nothing but Node, and none may skip.
   quick: ['engine', 'checkers', 'analysis/search', 'users', ...CORE_PROTOCOLS.map((name) => `protocols/${name}`)],
   // This code depends most on the version of Node, so `.ci/run all` tests it on the oldest one.
-  'oldest-node': ['programs/javascript', 'host/input', 'host/workers/memory'],
+  'oldest-node': ['programs/javascript', 'host/api/test-support', 'host/input', 'host/workers/memory'],
 };
 
 /** The files that the default tier of CI leaves to `.ci/run all`. Shorter tests of the same modules stay in that tier. */

@@ -4,16 +4,17 @@ import type { Job } from '../workers/pool/jobs.js';
 import type { JobObserver } from '../workers/pool/pool.js';
 
 /** The phase of a command, which selects the flags of V8's optimizing compiler. */
-type Phase = 'starting' | 'searching' | 'shrinking';
+type Phase = 'starting' | 'searching' | 'shrinking' | 'measuring';
 
 /** A search lets the heap grow faster and keeps its bytecode, so that it collects garbage and compiles less often. */
 const HEAP_FLAGS = ['--no-parallel-scavenge', '--heap-growing-percent=200', '--no-flush-bytecode'];
+const YOUNG_FLAGS = ['--no-allocation-site-pretenuring', '--semi-space-growth-factor=16'];
 
 /**
- * The flags for each version of Node on which they were measured. `searching` must set every flag that another phase
+ * The flags for each version of Node on which they were measured. `searching` must set every flag that an earlier phase
  * sets. Node 20 has no quick optimizing compiler, so a search makes the slow one start early and do less. It also
  * allocates every object in the young generation, because few outlive their run, and V8 discards optimized code
- * whenever it decides otherwise.
+ * whenever it decides otherwise. A measurement makes long runs, whose few hot functions repay the usual inlining.
  */
 const FLAGS_BY_NODE: Readonly<Record<number, Readonly<Record<Phase, readonly string[]>>>> = {
   20: {
@@ -22,11 +23,11 @@ const FLAGS_BY_NODE: Readonly<Record<number, Readonly<Record<Phase, readonly str
       '--interrupt-budget=100000',
       '--max-inlined-bytecode-size-cumulative=100',
       '--no-turbo-loop-peeling',
-      '--no-allocation-site-pretenuring',
-      '--semi-space-growth-factor=16',
+      ...YOUNG_FLAGS,
       ...HEAP_FLAGS,
     ],
     shrinking: ['--interrupt-budget=400000', '--max-inlined-bytecode-size-cumulative=150'],
+    measuring: ['--interrupt-budget=200000', ...YOUNG_FLAGS, ...HEAP_FLAGS],
   },
   24: {
     starting: ['--invocation-count-for-turbofan=30000', '--invocation-count-for-maglev=10000'],
@@ -37,28 +38,34 @@ const FLAGS_BY_NODE: Readonly<Record<number, Readonly<Record<Phase, readonly str
       ...HEAP_FLAGS,
     ],
     shrinking: ['--invocation-count-for-turbofan=30000', '--max-inlined-bytecode-size-cumulative=150'],
+    measuring: ['--invocation-count-for-turbofan=30000', ...HEAP_FLAGS],
   },
 };
 
 /** A run that lasts longer than this repays the optimizer. */
 const SHORT_RUN_MS = 400;
 
-/** The phase of each job that benefits. Commands without such jobs, such as `check` and `study`, keep V8's defaults. */
+/** The phase of each job that benefits. Commands without such jobs, such as `check`, keep V8's defaults. */
 const PHASE_BY_JOB: Readonly<Partial<Record<Job['kind'], Phase>>> = {
   run: 'starting',
   replay: 'starting',
   seeds: 'searching',
   'fix-plan': 'searching',
+  zoo: 'searching',
   repros: 'shrinking',
   'write-out': 'shrinking',
   chain: 'shrinking',
+  measure: 'measuring',
+  'cap-cut': 'measuring',
+  'cap-costs': 'measuring',
+  'cap-scenario': 'measuring',
 };
 
 /**
  * Delays V8's optimizing compiler. A simulation runs thousands of functions that are each only warm, and optimizing
  * them takes up to half of a command's CPU time.
  *
- * The flags belong to the whole process, so only the command may use this class, and never the library. Nothing changes
+ * The flags belong to the whole process, and are never restored, so only the command may use this class. Nothing changes
  * before the first step, because V8 rejects the precompiled code of Node's own modules once a flag differs.
  */
 export class OptimizerTuning implements JobObserver {
@@ -76,7 +83,12 @@ export class OptimizerTuning implements JobObserver {
   }
 
   started(job: Job): void {
-    if (this.phase !== undefined) this.enter(PHASE_BY_JOB[job.kind] === 'shrinking' ? 'shrinking' : 'searching');
+    // The other jobs of a study are short, and `measuring` would not undo their flags.
+    if (this.phase === 'measuring') return;
+    const phase = PHASE_BY_JOB[job.kind] ?? 'searching';
+    if (this.phase !== undefined) this.enter(phase === 'starting' ? 'searching' : phase);
+    // A built-in store runs without the watchdog, and so announces no handler.
+    else if (job.kind === 'cap-cut') setTimeout(() => this.enter(phase), SHORT_RUN_MS).unref();
   }
 
   private enter(phase: Phase): void {

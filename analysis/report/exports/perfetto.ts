@@ -46,9 +46,8 @@ export function perfettoText(model: RunModel, stretch: Stretch): string {
   for (const [id, { msg, type, from, to, endedAt, outcome }] of messages.legs.entries()) {
     const [sent, arrived] = [timeOf(messages.sends.get(msg) ?? endedAt), timeOf(endedAt)];
     if (outcome !== 'delivered' || sent < stretch.from || arrived > stretch.until) continue;
-    const arrow = { name: type, cat: 'message', id, pid: 1 };
-    written.push({ ...arrow, ph: 's', tid: threads.get(from), ts: sent });
-    written.push({ ...arrow, ph: 'f', bp: 'e', tid: threads.get(to), ts: arrived });
+    written.push({ name: type, cat: 'message', id, pid: 1, ph: 's', tid: threads.get(from), ts: sent });
+    written.push({ name: type, cat: 'message', id, pid: 1, ph: 'f', bp: 'e', tid: threads.get(to), ts: arrived });
   }
   return JSON.stringify({ traceEvents: [...written, ...counters(model, stretch)], displayTimeUnit: 'ms' });
 }

@@ -94,21 +94,14 @@ export class OperationLedger {
 
   /** Notes a success, a refusal or a redirect from a node. */
   answered(open: OpenOperation, node: Endpoint): void {
-    const { askedAt } = open;
-    for (const party of this.partiesOf(open, node)) {
-      party.workedAt = Math.max(party.workedAt, askedAt);
-      party.attempts = 0;
-    }
+    noteAnswer(this.recordOf(open, node), open.askedAt);
+    noteAnswer(this.recordOfClient(open), open.askedAt);
   }
 
   /** Notes that the current attempt has an unknown outcome. */
   unanswered(open: OpenOperation): void {
-    const { askedAt } = open;
-    for (const party of this.partiesOf(open, open.asked)) {
-      if (party.workedAt > askedAt) continue;
-      if (party.attempts++ === 0) party.since = askedAt;
-      party.lastAskedAt = Math.max(party.lastAskedAt, askedAt);
-    }
+    noteSilence(this.recordOf(open, open.asked), open.askedAt);
+    noteSilence(this.recordOfClient(open), open.askedAt);
   }
 
   retrying({ client, process, startedAt }: OpenOperation): void {
@@ -130,7 +123,7 @@ export class OperationLedger {
       endedAt: kernel.now,
       isBeforeService: open.startedAt < (this.firstServedAt[open.group] ?? Infinity),
       isDeclined: error !== TIMED_OUT && open.declinedAttempts > 0 && open.declinedAttempts === open.unknownAttempts,
-      workedAt: Math.min(...this.partiesOf(open, open.asked).map(({ workedAt }) => workedAt)),
+      workedAt: Math.min(this.recordOf(open, open.asked).workedAt, this.recordOfClient(open).workedAt),
       event,
       error,
       stack,
@@ -157,15 +150,26 @@ export class OperationLedger {
     return silences;
   }
 
-  private partiesOf({ operation: { request }, client }: OpenOperation, node: Endpoint): PartyRecord[] {
+  private recordOf({ operation: { request } }: OpenOperation, endpoint: Endpoint): PartyRecord {
     let parties = this.parties.get(request);
     if (parties === undefined) this.parties.set(request, (parties = new Map<Endpoint, PartyRecord>()));
-    return [recordIn(parties, node), recordIn(parties, this.kernel.nodes.count + client)];
+    let party = parties.get(endpoint);
+    if (party === undefined) parties.set(endpoint, (party = { workedAt: -1, attempts: 0, since: 0, lastAskedAt: 0 }));
+    return party;
+  }
+
+  private recordOfClient(open: OpenOperation): PartyRecord {
+    return this.recordOf(open, this.kernel.nodes.count + open.client);
   }
 }
 
-function recordIn(parties: Map<Endpoint, PartyRecord>, endpoint: Endpoint): PartyRecord {
-  let party = parties.get(endpoint);
-  if (party === undefined) parties.set(endpoint, (party = { workedAt: -1, attempts: 0, since: 0, lastAskedAt: 0 }));
-  return party;
+function noteAnswer(party: PartyRecord, askedAt: Micros): void {
+  party.workedAt = Math.max(party.workedAt, askedAt);
+  party.attempts = 0;
+}
+
+function noteSilence(party: PartyRecord, askedAt: Micros): void {
+  if (party.workedAt > askedAt) return;
+  if (party.attempts++ === 0) party.since = askedAt;
+  party.lastAskedAt = Math.max(party.lastAskedAt, askedAt);
 }

@@ -39,7 +39,7 @@ export function routeOf(
   }
   const group = copies.findIndex(({ name }) => name === target);
   if (group >= 0) return { targets: [], group };
-  const targets = [target].flat().map((name) => {
+  const targets = (typeof target === 'string' ? [target] : target).map((name) => {
     const index = nodes.index(name);
     if (index >= 0) return index;
     throw new UsageError('unknown-node', `the script sends a request to the unknown node ${JSON.stringify(name)}`);

@@ -1,3 +1,4 @@
+import type { Immutable } from '../nodes/memento.js';
 import type { Endpoint } from '../kernel/numbers.js';
 import type { Micros } from '../time.js';
 import { kindOf, type Fault } from './fault.js';
@@ -24,6 +25,7 @@ interface ActiveFault {
 
 /** Records when faults were active. A fault may also be ended by a later one, as a crash is by a restart. */
 export class FaultPeriods {
+  static readonly immutable: Immutable = { ended: 'items' };
   private readonly ended: FaultPeriod[] = [];
   private readonly active = new Map<number, ActiveFault>();
 
@@ -47,7 +49,7 @@ export class FaultPeriods {
 
   /** An unknown id stands for a fault that took no time. */
   end(id: number, now: Micros): void {
-    this.ended.push(Object.freeze({ from: this.active.get(id)?.from ?? now, to: now }));
+    this.ended.push({ from: this.active.get(id)?.from ?? now, to: now });
     this.active.delete(id);
   }
 }

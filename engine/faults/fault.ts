@@ -110,13 +110,16 @@ export type FaultInput = WithTarget<Fault>;
 
 export const FAULT_KIND_NAMES = Object.keys(FAULT_KINDS) as readonly FaultKindName[];
 
+const KINDS_BY_NAME = new Map<unknown, FaultKind>(Object.entries(FAULT_KINDS) as [string, FaultKind][]);
+
 export function isFaultKind(name: unknown): name is FaultKindName {
-  return typeof name === 'string' && Object.hasOwn(FAULT_KINDS, name);
+  return KINDS_BY_NAME.has(name);
 }
 
 /** @throws UsageError if there is no such kind */
 export function kindOf({ do: name }: { readonly do: string }): FaultKind {
-  if (isFaultKind(name)) return FAULT_KINDS[name] as FaultKind;
+  const kind = KINDS_BY_NAME.get(name);
+  if (kind !== undefined) return kind;
   const known = `known kinds: ${FAULT_KIND_NAMES.join(', ')}`;
   throw new UsageError('fault-plan', `unknown kind of fault ${JSON.stringify(name)}`, known);
 }

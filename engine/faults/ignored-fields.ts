@@ -59,5 +59,6 @@ export function ignoredFieldsOf(fault: Fault, context: FieldContext, leftNothing
 }
 
 function valueAt(fault: Fault, field: string): unknown {
+  if (!field.includes('.')) return fault[field as keyof Fault];
   return field.split('.').reduce<unknown>((value, key) => (value as Record<string, unknown> | undefined)?.[key], fault);
 }

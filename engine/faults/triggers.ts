@@ -46,7 +46,7 @@ export class Triggers {
   readonly fired: Fired[] = [];
   private readonly armed: Armed[] = [];
   /** For each kind of event, the faults that wait for it, indexed by the event's name. Filled in on first use. */
-  private readonly byName: Readonly<Record<'mark' | 'sent' | 'delivered', (Armed[] | undefined)[]>> = {
+  private byName: Readonly<Record<'mark' | 'sent' | 'delivered', (Armed[] | undefined)[]>> = {
     mark: [],
     sent: [],
     delivered: [],
@@ -75,7 +75,7 @@ export class Triggers {
     if (this.armed.push(armed) === 1)
       recorder.watch((kind, node, peer, name, event) => this.notice(kind, node, peer, name, event));
     if (systemCall !== undefined) this.awaitingCalls.push(armed);
-    for (const waiting of Object.values(this.byName)) waiting.length = 0;
+    this.byName = { mark: [], sent: [], delivered: [] };
   }
 
   /** Returns the state of a fault's trigger, or undefined for a timed fault. */

@@ -199,7 +199,7 @@ export class Links {
 
   /** True if no active partition blocks messages from one endpoint to the other. */
   reachable(from: Endpoint, to: Endpoint): boolean {
-    return from === to || !this.partitions.some((partition) => partition.blocks(from, to));
+    return from === to || this.blocking(from, to) === null;
   }
 
   /**
@@ -229,9 +229,14 @@ export class Links {
   partitionOn(link: Link): ActivePartition | null {
     if (link.version !== this.version) {
       link.version = this.version;
-      link.partition = this.partitions.find((partition) => partition.blocks(link.from, link.to)) ?? null;
+      link.partition = this.blocking(link.from, link.to);
     }
     return link.partition;
+  }
+
+  private blocking(from: Endpoint, to: Endpoint): ActivePartition | null {
+    for (const partition of this.partitions) if (partition.blocks(from, to)) return partition;
+    return null;
   }
 
   addPartition(partition: ActivePartition): void {
@@ -287,7 +292,7 @@ export class Links {
     to: Endpoint,
     type?: string,
   ): Pick<Link, 'partition' | 'connection'> & { readonly rule: LinkRule } {
-    const partition = this.partitions.find((one) => from !== to && one.blocks(from, to)) ?? null;
+    const partition = from === to ? null : this.blocking(from, to);
     const connection = this.all[from]?.get(to)?.connection ?? null;
     return { partition, connection, rule: this.ruleFor({ from, to }, type) };
   }
@@ -337,7 +342,7 @@ export class Links {
     route.rulesVersion = this.rulesVersion;
     const isBlocked = this.partitionOn(link) !== null;
     route.version = this.version;
-    route.plain = hasOnlyLatency(route) && !route.sampler.constant && !isBlocked && link.connection === null;
+    route.plain = hasOnlyLatency(route) && !isBlocked && link.connection === null;
     return route;
   }
 

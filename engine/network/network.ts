@@ -89,8 +89,8 @@ export class Network {
     const link = links.link(from, to);
     const route = links.route(link, type);
     if (route.plain) {
-      const latency = route.sampler.sample(this.choices.draw(route.latencies));
-      this.latencyOnly.learn(from, to, type, route.sampler, route.latencies);
+      const latency = this.latency(route);
+      if (!route.sampler.constant) this.latencyOnly.learn(from, to, type, route.sampler, route.latencies);
       return latency;
     }
     this.lost = this.applyFaults(link, route, type, bytes, now);

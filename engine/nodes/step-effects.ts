@@ -1,3 +1,4 @@
+import { clientOfRef } from '../operations/request-ref.js';
 import type { Endpoint, EventId } from '../kernel/numbers.js';
 import { ProtocolFault } from '../../base/errors.js';
 import type { Kernel } from '../kernel/kernel.js';
@@ -34,8 +35,6 @@ const REPLY_TYPES: Readonly<Record<number, string>> = {
 
 /** Executes the effects of a finished step in the order in which the handler requested them. */
 export class StepEffects {
-  private readonly callers = new Map<string, Endpoint>();
-
   constructor(
     private readonly kernel: Kernel,
     private readonly effects: Effects,
@@ -182,16 +181,10 @@ export class StepEffects {
 
   /** Returns the client or the node that made a request (c3 for `c3#17.1`), or -1. */
   private callerOf(ref: string): Endpoint {
+    const { nodes, clientNames, calls } = this.kernel;
+    const client = clientOfRef(ref);
+    if (client >= 0 && client < clientNames.length) return nodes.count + client;
     const end = ref.indexOf('#');
-    if (end < 0) return NONE;
-    const name = ref.slice(0, end);
-    let caller = this.callers.get(name);
-    if (caller === undefined) {
-      const { nodes, clientNames, calls } = this.kernel;
-      const client = clientNames.indexOf(name);
-      caller = client >= 0 ? nodes.count + client : calls === null ? NONE : nodes.index(name);
-      if (caller >= 0) this.callers.set(name, caller);
-    }
-    return caller;
+    return end < 0 || calls === null ? NONE : nodes.index(ref.slice(0, end));
   }
 }

@@ -12,5 +12,26 @@ export function formatRef(caller: string, sequence: number, attempt: number): st
 export function parseRef(ref: string): readonly [sequence: number, attempt: number] {
   const hash = ref.indexOf('#');
   const dot = ref.indexOf('.', hash);
-  return [Number(ref.slice(hash + 1, dot)), Number(ref.slice(dot + 1))];
+  return [numberIn(ref, hash + 1, dot), numberIn(ref, dot + 1, ref.length)];
+}
+
+/** Returns the index of the client that has made a request, such as 2 for `c3#17.1`, or -1 if the caller is no client. */
+export function clientOfRef(ref: string): number {
+  if (!CLIENT_REF.test(ref)) return -1;
+  return numberIn(ref, 1, ref.indexOf('#')) - 1;
+}
+
+const CLIENT_REF = /^c[1-9]\d*#/;
+const ZERO = 48;
+
+/** Like `Number(text.slice(from, to))`, which makes a string and then a slow call. Every reply has two such numbers. */
+function numberIn(text: string, from: number, to: number): number {
+  let number = 0;
+  let at = from;
+  for (; at < to; at++) {
+    const digit = text.charCodeAt(at) - ZERO;
+    if (digit < 0 || digit > 9) break;
+    number = number * 10 + digit;
+  }
+  return at === to ? number : Number(text.slice(from, to));
 }

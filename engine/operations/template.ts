@@ -1,7 +1,10 @@
+import { flattened } from '../../base/lists.js';
 import { isBytes } from '../content/bytes.js';
 import { put } from '../content/content-copier.js';
 import { fromJson, toJson } from '../content/plain.js';
 import type { Plain } from '../protocol/shape.js';
+
+type Fields = Readonly<Record<string, Plain>>;
 
 /** The key of a choice among values, as in `{ $oneOf: [a, b] }`. */
 export const ONE_OF = '$oneOf';
@@ -35,9 +38,7 @@ export function filledIn(
   if (typeof template !== 'object' || template === null || isBytes(template)) return template;
   if (Array.isArray(template)) return template.map((item: Plain) => filledIn(item, valueOf, inText));
   if ('#bytes' in template || '#bigint' in template) return fromJson(template);
-  const filled = { ...template } as Record<string, Plain>;
-  for (const name in filled) put(filled, name, filledIn(filled[name], valueOf, inText));
-  return filled;
+  return mapFields(template as Fields, (item) => filledIn(item, valueOf, inText));
 }
 
 function textOf(value: Plain): string {
@@ -48,7 +49,7 @@ function textOf(value: Plain): string {
 export function variablesOf(template: Plain): string[] {
   if (typeof template === 'string') return isVariable(template) ? [template] : (template.match(TEXT_VARIABLES) ?? []);
   if (typeof template !== 'object' || template === null || isBytes(template)) return [];
-  const inner = Object.values(template).flatMap(variablesOf);
+  const inner = flattened(Object.values(template).map(variablesOf));
   return ONE_OF in template ? [ONE_OF, ...inner] : inner;
 }
 
@@ -63,8 +64,15 @@ export function mentions(template: Plain, variable: string): boolean {
 export function withChoices(template: Plain, choose: (count: number) => number): Plain {
   if (typeof template !== 'object' || template === null || isBytes(template)) return template;
   if (Array.isArray(template)) return template.map((item: Plain) => withChoices(item, choose));
-  const fields = template as Readonly<Record<string, Plain>>;
+  const fields = template as Fields;
   const values = fields[ONE_OF];
   if (Array.isArray(values)) return withChoices(values[choose(values.length)] as Plain, choose);
-  return Object.fromEntries(Object.entries(fields).map(([name, item]) => [name, withChoices(item, choose)]));
+  return mapFields(fields, (item) => withChoices(item, choose));
+}
+
+/** Builds the copy field by field, because a spread is slow once it has seen records of many shapes. */
+function mapFields(fields: Fields, convert: (item: Plain) => Plain): Fields {
+  const copy: Record<string, Plain> = {};
+  for (const name in fields) put(copy, name, convert(fields[name]));
+  return copy;
 }

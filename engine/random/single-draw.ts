@@ -1,4 +1,5 @@
 import alea from 'seedrandom/lib/alea.js';
+import { firstNumbers } from './alea-generators.js';
 import { seedOfStream } from './choices.js';
 
 /** Returns a generator of a stream's values, for callers outside a run. */
@@ -8,5 +9,5 @@ export function seededStream(seed: string, label: string, scope: string): () => 
 
 /** Returns the first choice of a stream, for callers that need only one. */
 export function singleDraw(seed: string, label: string, scope: string): number {
-  return seededStream(seed, label, scope)();
+  return firstNumbers('')(seedOfStream(seed, label, scope));
 }

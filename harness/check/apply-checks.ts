@@ -1,3 +1,4 @@
+import { flattened } from '../../base/lists.js';
 import { extended } from '../../base/objects.js';
 import { hasUnrepairedFault } from '../faults/unrepaired-faults.js';
 import type { RunResult, Violation } from '../../engine/index.js';
@@ -39,7 +40,9 @@ export function applyChecks(
   const online = watch?.findings(result.violations, asked) ?? null;
   const violations = orderedViolations(result, results, online, explored);
   const mustProve = violations.length === 0 && run.isComplete && triesCorruptions(scenario, options);
-  const ofChecks = mustProve ? provenCoverage(checks, results, run, options) : results.flatMap((one) => one.coverage);
+  const ofChecks = mustProve
+    ? provenCoverage(checks, results, run, options)
+    : flattened(results.map((one) => one.coverage));
   const coverage = [
     ...coverageOf(scenario, { result, judgement, boundaries }, [...ofChecks, ...unmeasuredChecks(general)]),
     ...(explored?.coverage ?? []),
@@ -89,11 +92,11 @@ function finishedRun(
 }
 
 function detailsOf(results: readonly CheckResult[]): Required<NonNullable<CheckResult['details']>> {
-  const details = results.flatMap((one) => one.details ?? []);
+  const details = results.map((one) => one.details ?? {});
   return {
     judgement: details.find((one) => one.judgement !== undefined)?.judgement ?? null,
-    boundaries: details.flatMap((one) => one.boundaries ?? []),
-    properties: details.flatMap((one) => one.properties ?? []),
+    boundaries: flattened(details.map((one) => one.boundaries ?? [])),
+    properties: flattened(details.map((one) => one.properties ?? [])),
     progress: details.find((one) => one.progress !== undefined)?.progress ?? null,
   };
 }
@@ -106,7 +109,7 @@ function orderedViolations(
   explored: ExploredFindings | undefined,
 ): Violation[] {
   const of = (stage: Check['stage']): Violation[] =>
-    results.flatMap((one) => (one.stage === stage ? one.violations : []));
+    flattened(results.map((one) => (one.stage === stage ? one.violations : [])));
   const violations = [...result.violations];
   if (result.ending === 'livelock')
     violations.push({

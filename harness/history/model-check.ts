@@ -170,7 +170,8 @@ function isSpecifiedRefusal(model: AnyModel, f: string, args: Plain, error: stri
   if (rule?.observed === undefined) return false;
   const event: HistoryEvent = { index: 0, time: 0, type: 'invoke', process: 0, f, value: null, args };
   const operation = invoked(new HistoryView(signatureOfModel(model)).see(event), 0);
-  return rule.observed(completed(operation, { ...event, type: 'fail', error }, 1));
+  const refusal: HistoryEvent = { index: 0, time: 0, type: 'fail', process: 0, f, value: null, error };
+  return rule.observed(completed(operation, refusal, 1));
 }
 
 function readsOf({ operations, definedBy }: AnyModel): Reads {

@@ -109,8 +109,7 @@ export function pinnedOperationsOf(
   { history, operations }: Pick<RunResult, 'history' | 'operations'>,
   nodes: number,
 ): PinnedOperation[] {
-  return operationsOf(history).map((one, i) => ({
-    ...one,
-    origin: (Number(operations[i]!.client.slice(1)) - 1) % nodes,
-  }));
+  return operationsOf(history).map((one, i) =>
+    Object.assign(one, { origin: (Number(operations[i]!.client.slice(1)) - 1) % nodes }),
+  );
 }

@@ -13,11 +13,11 @@ import { shown } from '../files/files.js';
 export async function loadCheckFiles(paths: Iterable<string>, base?: string): Promise<CodeFiles> {
   const loaded = new Map<string, UnknownRecord | UsageError>();
   for (const written of paths) {
-    const { loadExports } = await import('./load-code.js');
+    const { loadScenarioFile } = await import('./load-code.js');
     try {
       loaded.set(
         written,
-        await loadExports(shown(base === undefined ? resolve(written) : resolve(base, '..', written))),
+        await loadScenarioFile(shown(base === undefined ? resolve(written) : resolve(base, '..', written))),
       );
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;

@@ -57,11 +57,11 @@ export function ownModules(files: readonly string[], power?: PowerOperator): Pro
 /** Like `loadCode`, but returns the scenario unmodified, together with its export name and the file's exports. */
 export async function exportedScenario(
   file: string,
-  load: LoadExports = (path) => importer({ isCached: true }).import(path),
+  load?: LoadExports,
 ): Promise<readonly [name: string, Scenario | Experiment, exported: Readonly<Record<string, unknown>>]> {
   checkPermitted(file);
   refuseProgram(file);
-  const exported = await loadExports(file, load);
+  const exported = await loadScenarioFile(file, load);
   const runnable = Object.entries(exported).filter((entry): entry is [string, Scenario | Experiment] =>
     isRunnable(entry[1]),
   );
@@ -120,6 +120,14 @@ export async function loadExports(
       ? new UsageError('scenario-code', `${shown(file)} is saved as UTF-16: save it as UTF-8`)
       : codeProblem(file, error);
   }
+}
+
+/** Like `loadExports`, but caches the code, for a scenario and the protocols and checks that it names. */
+export function loadScenarioFile(
+  file: string,
+  load: LoadExports = (path) => importer({ isCached: true }).import(path),
+): Promise<Readonly<Record<string, unknown>>> {
+  return loadExports(file, load);
 }
 
 interface ImporterOptions {

@@ -68,7 +68,7 @@ function ownersIn(text: string): Fields[] {
 }
 
 async function exportedProtocol(file: string, load: LoadExports | undefined): Promise<AnyProtocol> {
-  const exported = await (await import('./load-code.js')).loadExports(file, load);
+  const exported = await (await import('./load-code.js')).loadScenarioFile(file, load);
   const [first, ...others] = exportsOfKind(exported, isProtocol, ({ protocol }) => protocol);
   if (first !== undefined && others.length === 0) return first;
   if (first === undefined)

@@ -14,6 +14,14 @@ const HOOKS = `export async function load(url, context, next) {
   return loaded;
 }`;
 
+/** Code that prints the URL of each script that its thread has loaded so far. */
+const PRINT_LOADED = `import { Session } from 'node:inspector';
+  const session = new Session();
+  session.connect();
+  session.on('Debugger.scriptParsed', ({ params }) => console.log(params.url));
+  session.post('Debugger.enable');
+  session.disconnect();`;
+
 const asModule = (code: string): string => `data:text/javascript,${encodeURIComponent(code)}`;
 
 const HISTORY = ['invoke', 'ok'].map(
@@ -44,19 +52,27 @@ it('a worker thread loads no built-in protocol and no code for programs at start
 it('a scenario file is compiled once, and does not load the catalogue for `defineScenario`', ({ onTestFinished }) => {
   const place = new Workplace();
   onTestFinished(() => place.remove());
-  const outside = `import { Session } from 'node:inspector';
-    const session = new Session();
-    session.connect();
-    session.on('Debugger.scriptParsed', ({ params }) => console.log(params.url));
-    session.post('Debugger.enable');
-    session.disconnect();`;
-  place.write('toy.ts', toyScenario({ outside }));
+  place.write('toy.ts', toyScenario({ outside: PRINT_LOADED }));
   const loaded = () =>
     place
       .spawn(['run', 'toy.ts'], { env: { XDG_CACHE_HOME: place.folder } })
       .stderr.match(/\b(babel\.cjs|api\/scenarios\.js|define-scenario\.js)$/gm);
   expect(new Set(loaded())).toEqual(new Set(['babel.cjs', 'define-scenario.js']));
   expect(loaded()).toEqual(['define-scenario.js']);
+});
+
+it('the protocol of a YAML scenario is compiled once', ({ onTestFinished }) => {
+  const place = new Workplace();
+  onTestFinished(() => place.remove());
+  place.write('toy.ts', toyScenario({ outside: PRINT_LOADED }));
+  place.write('toy.yaml', 'name: toy\nsummary: Pings go round.\nprotocol: ./toy.ts\nnodes: 3\nuntil: 200ms\n');
+  const loadsCompiler = (): boolean => {
+    const { stderr, status } = place.spawn(['run', 'toy.yaml'], { env: { XDG_CACHE_HOME: place.folder } });
+    expect(status).toBe(0);
+    return stderr.includes('babel.cjs');
+  };
+  expect(loadsCompiler()).toBe(true);
+  expect(loadsCompiler()).toBe(false);
 });
 
 it('a campaign does not load the catalogue for `defineScenario` either', ({ onTestFinished }) => {

@@ -15,6 +15,7 @@ export interface ClientPhase {
   readonly count: number;
   readonly keys: number;
   readonly weights: ReadonlyMap<string, number> | undefined;
+  readonly collisions: number;
   readonly think: Sampler;
   readonly timeout: Micros;
   readonly targets: ClientTargets;
@@ -33,6 +34,7 @@ export function clientPhase(
     count: config.count + (opening?.extraClients ?? 0),
     keys: opening?.keys ?? config.keys ?? 1,
     weights: opening?.weights && new Map(Object.entries(opening.weights)),
+    collisions: opening?.collisions ?? 0,
     think: compileDistribution(opening?.think ?? config.think ?? DEFAULT_THINK),
     timeout: opening?.timeout ?? config.timeout ?? DEFAULT_TIMEOUT,
     targets: new ClientTargets(kernel, target, zones),

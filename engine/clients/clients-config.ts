@@ -183,6 +183,8 @@ export interface OpeningPhase extends Pick<ClientsConfig, 'keys' | 'think' | 'ta
   readonly extraClients?: number;
   /** Replaces the weights of the operations that begin with these requests. A weight of 0 leaves them out. */
   readonly weights?: Readonly<Record<string, number>>;
+  /** The probability that a `$oneOf` repeats a value of a recent request, from 0 to 1. Default 0. */
+  readonly collisions?: number;
 }
 
 /** An operation issued at a fixed time, in addition to or instead of the generated ones. */

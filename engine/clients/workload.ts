@@ -10,6 +10,7 @@ import type { ClientPhase } from './client-phase.js';
 import { KeptResults } from './kept-results.js';
 import { keyOf } from '../operations/operation-value.js';
 import { ZipfKeys } from './popular-keys.js';
+import { RecentChoices } from './recent-choices.js';
 import { compileOperation, isSingleRequest, Rounds, type OperationTemplate, type Round } from './rounds.js';
 import { filledIn, mentions, ONE_OF, variablesOf, withChoices } from '../operations/template.js';
 import type { SessionTurn } from '../sessions/session-runner.js';
@@ -90,6 +91,7 @@ export function usualArguments(request: string, kinds: ArgumentKinds | undefined
 export class RequestGenerator implements RequestSource {
   private readonly courses: readonly OperationTemplate[];
   private readonly rounds = new Rounds();
+  private readonly recent = new RecentChoices();
   private readonly kept: KeptResults;
   /**
    * The last value that each client saw for each key. The map can grow large, so it is null unless a request uses
@@ -134,10 +136,11 @@ export class RequestGenerator implements RequestSource {
   }
 
   /** A client may have no operation left, because of `times` or `by`. */
-  next(client: string, { keys, weights }: ClientPhase, wantedKey?: WantedKey): PlannedRequest | null {
+  next(client: string, { keys, weights, collisions }: ClientPhase, wantedKey?: WantedKey): PlannedRequest | null {
     const wanted = wantedKey?.();
     const current = this.rounds.of(client);
-    if (current !== undefined) return this.request(current.course, current.at, client, current.key, current);
+    if (current !== undefined)
+      return this.request(current.course, current.at, client, current.key, current, collisions);
     const left = this.rounds.left(client, this.courses);
     if (left.length === 0) return null;
     const course = this.choose(left, client, weights);
@@ -148,6 +151,7 @@ export class RequestGenerator implements RequestSource {
       client,
       key,
       isSingleRequest(course) ? undefined : this.rounds.begin(client, course, key),
+      collisions,
     );
   }
 
@@ -243,14 +247,16 @@ export class RequestGenerator implements RequestSource {
     client: string,
     key: string,
     round: Round | undefined,
+    collisions: number,
   ): PlannedRequest {
     const { request, args, keep, target } = course.requests[at]!;
-    return { request, args: this.fill(args, client, key), keep, round, target };
+    return { request, args: this.fill(args, client, key, collisions), keep, round, target };
   }
 
   /** Fills in the `$` variables of a template, except for references to saved results. */
-  private fill(written: Plain, client: string, key: string): Plain {
-    const choose = (count: number): number => toInteger(this.draw('workload.oneOf', client), 0, count - 1);
+  private fill(written: Plain, client: string, key: string, collisions = 0): Plain {
+    const choose = (values: readonly Plain[]): Plain =>
+      this.recent.choose(values, this.draw('workload.oneOf', client), collisions);
     const template = this.hasChoices ? withChoices(written, choose) : written;
     // If the arguments name their own key, `$seen` and `$context` refer to that key rather than to the drawn one.
     const named = keyOf(template);

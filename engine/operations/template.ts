@@ -60,13 +60,13 @@ export function mentions(template: Plain, variable: string): boolean {
   return Object.values(template).some((item: Plain) => mentions(item, variable));
 }
 
-/** Replaces each `$oneOf` with the value at the index that `choose` returns for the number of its values. */
-export function withChoices(template: Plain, choose: (count: number) => number): Plain {
+/** Replaces each `$oneOf` with the value that `choose` returns for its values. */
+export function withChoices(template: Plain, choose: (values: readonly Plain[]) => Plain): Plain {
   if (typeof template !== 'object' || template === null || isBytes(template)) return template;
   if (Array.isArray(template)) return template.map((item: Plain) => withChoices(item, choose));
   const fields = template as Fields;
   const values = fields[ONE_OF];
-  if (Array.isArray(values)) return withChoices(values[choose(values.length)] as Plain, choose);
+  if (Array.isArray(values)) return withChoices(choose(values), choose);
   return mapFields(fields, (item) => withChoices(item, choose));
 }
 

@@ -104,6 +104,7 @@ export const clients = z.strictObject({
         .record(z.string(), z.number().min(0))
         .optional()
         .describe('Other weights of operations, by their first request'),
+      collisions: z.number().min(0).max(1).optional().describe('The probability that a $oneOf repeats a recent value'),
       keys,
       think: distribution.optional(),
       target,

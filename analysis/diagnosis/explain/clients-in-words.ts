@@ -16,11 +16,12 @@ const TARGETS: Readonly<Record<Extract<ClientSettings['target'], string>, string
 
 /** Describes the settings of clients that a plan may vary: `2 extra clients, timeout 80 ms`. */
 export function clientsInWords(settings: ClientSettings): string {
-  const { extraClients = 0, weights = {}, keys, think, timeout, target, calls } = settings;
+  const { extraClients = 0, weights = {}, collisions = 0, keys, think, timeout, target, calls } = settings;
   const parts: string[] = [];
   if (extraClients > 0) parts.push(counted(extraClients, 'extra client'));
   for (const [request, weight] of Object.entries(weights))
     parts.push(weight === 0 ? `no ${request}` : `weight ${weight} for ${request}`);
+  if (collisions > 0) parts.push(`${Math.round(100 * collisions)} % of choices repeat a recent value`);
   if (keys !== undefined) parts.push(counted(keys, 'key'));
   if (think !== undefined) parts.push(`${durationsInWords(think)} between operations`);
   if (timeout !== undefined) parts.push(`timeout ${formatDuration(timeout)}`);

@@ -110,6 +110,8 @@ export const mayImport = {
   'host/api': { modules: [...inNode, 'host'], packages: ['fast-check', 'vitest'], node: true },
 };
 
+const searchEntry = 'harness/search-entry.js';
+
 /** The folders of the extension for programs. */
 const extension = /^(programs|host\/programs|host\/cli\/init)\//;
 
@@ -135,6 +137,7 @@ const message = {
     protocol: 'A protocol may not import another protocol. Move shared code to protocols/parts/.',
     folder: '{{ from }} may import only types from {{ to }}, which is not before it in tools/folder-order.js.',
     entryPoint: "Protocols must import the engine through '../../engine/index.js', which is all that users can reach.",
+    searchEntry: 'The search imports the harness only through harness/search-entry.ts.',
     extension: 'The host reaches the code for programs only through the entry files in tools/module-imports.js.',
     system: 'Every kind of process uses programs/system/, so it may not import the rest of programs/.',
     node: 'Only base/node/, programs/ and host/ may import node:*; the other modules also run in browsers.',
@@ -173,6 +176,7 @@ const moduleImports = {
       const target = path.posix.normalize(path.posix.join(path.posix.dirname(file), source));
       const to = moduleOf(target) ?? target.replace(/\/.*/, '');
       if (from === 'protocols' && to === 'engine' && target !== 'engine/index.js') return { messageId: 'entryPoint' };
+      if (from === 'analysis/search' && to === 'harness' && target !== searchEntry) return { messageId: 'searchEntry' };
       if (file.startsWith('programs/system/') && /^programs\/(?!system\/)/.test(target)) return { messageId: 'system' };
       if (!typeOnly && bypassesEntries(file, target)) return { messageId: 'extension' };
       if (to === from) return from === 'protocols' ? betweenProtocols(target) : betweenFolders(target, typeOnly);

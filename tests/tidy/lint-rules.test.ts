@@ -223,6 +223,12 @@ const imports: Case[] = [
     `import { signal } from '@preact/signals';`,
     `import { h } from 'preact';`,
   ],
+  [
+    'module-imports',
+    'analysis/search/x.ts',
+    `import type { X } from '../../harness/run/run.js';`,
+    `import { x } from '../../harness/search-entry.js';`,
+  ],
   ['module-imports', 'visualizer/x.ts', `import { x } from 'yaml';`, `import { signal } from '@preact/signals';`],
 ];
 

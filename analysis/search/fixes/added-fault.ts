@@ -1,14 +1,17 @@
 import { hasTarget, targeted, targetOf } from '../../../engine/faults/target-key.js';
 import type { Action, Fault, Micros } from '../../../engine/index.js';
 import { ms } from '../../../engine/time.js';
-import { fallibleNodesOf } from '../../../harness/description/peers.js';
-import { descriptionOf } from '../../../harness/description/system-description.js';
-import type { RunPlan, Scenario } from '../../../harness/index.js';
-import { withPlan } from '../../../harness/run/plan.js';
-import { needsMajority } from '../../../harness/swarm/allowed-faults.js';
-import type { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
+import {
+  addsFaults,
+  descriptionOf,
+  fallibleNodesOf,
+  needsMajority,
+  withPlan,
+  type RunPlan,
+  type Scenario,
+  type SeededDraws,
+} from '../../../harness/search-entry.js';
 import { startOf, timesIn } from './plan-times.js';
-import { addsFaults } from '../../../harness/swarm/adds-faults.js';
 
 /** The faults that a variation may add, by their names. Each hits one node. */
 export const ADDED_ACTIONS = {

@@ -1,9 +1,7 @@
-import { stepsIn } from '../../../engine/operations/operation-value.js';
 import type { Micros, ScriptedOperation } from '../../../engine/index.js';
+import { stepsIn } from '../../../engine/operations/operation-value.js';
 import { ms } from '../../../engine/time.js';
-import { historyCheckOf } from '../../../harness/history/history-checks.js';
-import type { RunPlan, Scenario } from '../../../harness/index.js';
-import type { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
+import { historyCheckOf, type RunPlan, type Scenario, type SeededDraws } from '../../../harness/search-entry.js';
 import { timesIn } from './plan-times.js';
 
 /** A read that a variation may send again, at any time and from any client. */

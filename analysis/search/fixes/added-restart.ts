@@ -1,13 +1,17 @@
 import { groupBy } from '../../../base/maps.js';
+import { UsageError, type HostServices, type Micros } from '../../../engine/index.js';
+import { ms } from '../../../engine/time.js';
+import {
+  fallibleNodesOf,
+  type RunPlan,
+  type Scenario,
+  type ScenarioRun,
+  type SeededDraws,
+} from '../../../harness/search-entry.js';
 import { WITH_STATES } from '../../diagnosis/explain/narrator.js';
 import { stepsIn, type Step } from '../../diagnosis/explain/record/run-record.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 import { executeRepro } from '../../diagnosis/repro/run-repro.js';
-import { UsageError, type HostServices, type Micros } from '../../../engine/index.js';
-import { ms } from '../../../engine/time.js';
-import { fallibleNodesOf } from '../../../harness/description/peers.js';
-import type { RunPlan, Scenario, ScenarioRun } from '../../../harness/index.js';
-import type { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
 import { ADDED_ACTIONS, allowsAdded } from './added-fault.js';
 import { timesIn, type Insertion } from './plan-times.js';
 

@@ -1,10 +1,8 @@
 import { writeNames } from '../../../checkers/models/register.js';
-import { isPlainRecord } from '../../../engine/operations/operation-value.js';
 import type { Micros, ScriptedOperation } from '../../../engine/index.js';
+import { isPlainRecord } from '../../../engine/operations/operation-value.js';
 import { ms } from '../../../engine/time.js';
-import { historyCheckOf } from '../../../harness/history/history-checks.js';
-import type { RunPlan, Scenario } from '../../../harness/index.js';
-import type { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
+import { historyCheckOf, type RunPlan, type Scenario, type SeededDraws } from '../../../harness/search-entry.js';
 import { timesIn, type Insertion } from './plan-times.js';
 
 /** One write leaves the empty state, and this many pass the usual thresholds for snapshots and compaction. */

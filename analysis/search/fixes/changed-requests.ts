@@ -1,16 +1,14 @@
 import { groupBy } from '../../../base/maps.js';
 import { keyName, usualArguments } from '../../../engine/clients/workload.js';
-import { isPlainRecord } from '../../../engine/operations/operation-value.js';
 import { ms, type HostServices, type Micros, type Plain, type ScriptedOperation } from '../../../engine/index.js';
+import { isPlainRecord } from '../../../engine/operations/operation-value.js';
 import { ONE_OF, variablesOf } from '../../../engine/operations/template.js';
 import { kindsOf } from '../../../engine/protocol/request-kinds.js';
-import type { RunPlan, Scenario } from '../../../harness/index.js';
-import { PURPOSE } from '../../../harness/run/purpose.js';
-import { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
+import { PURPOSE, SeededDraws, type RunPlan, type Scenario } from '../../../harness/search-entry.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 import { executeRepro } from '../../diagnosis/repro/run-repro.js';
-import { retimedVariation, withInsertion, type Freedom } from './variation.js';
 import { timesIn } from './plan-times.js';
+import { retimedVariation, withInsertion, type Freedom } from './variation.js';
 
 /** The arguments of a request that the workload chooses. A changed request is one that it could have sent too. */
 interface RequestForm {

@@ -1,8 +1,12 @@
-import type { Repro } from '../../diagnosis/repro/repro.js';
-import { hasModulesPerNode, MODULES_PER_NODE } from '../../../harness/instances/modules-setting.js';
-import { withComparison, type ModuleComparison } from '../../../harness/instances/outside-state.js';
-import { confirmFix, type FixHost, type FixResult } from './confirm-fix.js';
 import { definedFields } from '../../../base/maps.js';
+import {
+  hasModulesPerNode,
+  MODULES_PER_NODE,
+  withComparison,
+  type ModuleComparison,
+} from '../../../harness/search-entry.js';
+import type { Repro } from '../../diagnosis/repro/repro.js';
+import { confirmFix, type FixHost, type FixResult } from './confirm-fix.js';
 
 /**
  * Like `confirmFix`, but does not accept an edit that has moved state out of the nodes. If separate modules change the

@@ -1,31 +1,35 @@
-import { isEarlier } from '../../../harness/stored/runtime-version.js';
 import { definedFields } from '../../../base/maps.js';
+import { UsageError, type NotChecked } from '../../../engine/index.js';
+import {
+  addedReach,
+  editAdvice,
+  isAboutService,
+  isEarlier,
+  isRequestCoverage,
+  isUntestedAim,
+  notCheckedIn,
+  untriedAssumptions,
+  type OutsideState,
+  type Reach,
+  type UntriedAssumption,
+} from '../../../harness/search-entry.js';
+import { DETERMINISM } from '../../diagnosis/repro/determinism.js';
 import { originOf } from '../../diagnosis/repro/origin.js';
 import type { Repro, ReproOrigin } from '../../diagnosis/repro/repro.js';
-import { UsageError, type NotChecked } from '../../../engine/index.js';
-import { notCheckedIn } from '../../../harness/check/coverage.js';
-import { isAboutService } from '../../../harness/check/liveness.js';
-import { isRequestCoverage } from '../../../harness/check/request-coverage.js';
-import { isUntestedAim } from '../../../harness/verdict/untested-aim.js';
-import { untriedAssumptions, type UntriedAssumption } from '../../../harness/reach/assumptions-reach.js';
-import { addedReach, type Reach } from '../../../harness/reach/reach.js';
 import { addedTotals, areFewUndecided, concludedTotals, type CheckTotal } from '../fuzz/check-tally.js';
 import type { SeedOutcome } from '../fuzz/fuzz-seed.js';
 import type { PassedRuns } from '../invariants/doubt-invariants.js';
 import { asNotChecked, type DoubtedInvariant } from '../invariants/doubted-invariant.js';
-import { OtherRequests } from './other-requests.js';
+import { withChangedRequests } from './changed-requests.js';
 import { FixBudget, SEEDS_MIN, type VariationStage } from './fix-budget.js';
 import type { FixPlan } from './fix-plan.js';
 import { inOrder } from './in-order.js';
+import { withNewRequests } from './new-requests.js';
+import { OtherRequests } from './other-requests.js';
 import { missingCheck } from './reporting-checks.js';
 import { SeedSequence } from './seed-sequence.js';
 import type { MetFailure, VariationOutcome } from './try-variation.js';
 import { variationOf } from './variation.js';
-import { DETERMINISM } from '../../diagnosis/repro/determinism.js';
-import type { OutsideState } from '../../../harness/instances/outside-state.js';
-import { editAdvice } from '../../../harness/wording/edit-advice.js';
-import { withChangedRequests } from './changed-requests.js';
-import { withNewRequests } from './new-requests.js';
 
 /** Makes the runs of a search, on a worker or in the calling thread. */
 export interface FixHost {
@@ -180,9 +184,21 @@ class FixSearch {
     while (!this.isOver && this.budget.allows('new requests')) {
       const { short, whole } = withNewRequests(this.repro, requestSearch, this.budget.nextVariation);
       const first = await this.tryIn('new requests', short);
-      const outcome = first?.failure === undefined ? first : await this.host.tryVariation(whole);
+      const outcome = first?.failure === undefined ? first : await this.withTimeToRecover(first, short, whole);
       if (outcome !== null) this.count('variations', outcome.events, outcome.failure);
     }
+  }
+
+  /** A short history may lack the reads that complete it, but a violation that does not recur is never dropped. */
+  private async withTimeToRecover(
+    first: VariationOutcome,
+    short: Repro,
+    whole: Repro,
+  ): Promise<VariationOutcome | null> {
+    const full = await this.host.tryVariation(whole);
+    if (full?.failure !== undefined) return full;
+    const again = await this.host.tryVariation(short);
+    return again?.failure === undefined ? first : full;
   }
 
   private async tryIn(stage: VariationStage, variation: Repro): Promise<VariationOutcome | null> {

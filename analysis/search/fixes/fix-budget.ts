@@ -1,7 +1,7 @@
+import { sumOf } from '../../../harness/search-entry.js';
 import type { ReproOrigin } from '../../diagnosis/repro/repro.js';
 import { FUZZ_RUNS } from '../fuzz/default-runs.js';
 import { seedIndex } from '../fuzz/seed-index.js';
-import { sumOf } from '../../../harness/statistics.js';
 
 /** The things that a scenario's seeds run. `experiments` are those of `model: self`. */
 export type SystemKind = 'handlers' | 'programs' | 'experiments';

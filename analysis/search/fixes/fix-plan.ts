@@ -1,31 +1,33 @@
 import { usualArguments } from '../../../engine/clients/workload.js';
+import type { HostServices } from '../../../engine/index.js';
+import { requestsOf } from '../../../engine/operations/requests-of.js';
 import { mentions } from '../../../engine/operations/template.js';
+import { workloadRequests } from '../../../engine/operations/workload-requests.js';
+import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { kindsOf } from '../../../engine/protocol/request-kinds.js';
+import {
+  addsFaults,
+  allowedEverywhere,
+  experimentsOf,
+  exploredProperties,
+  warningKindOf,
+  type Scenario,
+} from '../../../harness/search-entry.js';
 import { DETERMINISM } from '../../diagnosis/repro/determinism.js';
 import { originOf } from '../../diagnosis/repro/origin.js';
 import type { Repro, ReproOrigin } from '../../diagnosis/repro/repro.js';
 import { hasRandomWorkload } from '../../diagnosis/shrink/plan-entries.js';
-import type { HostServices } from '../../../engine/index.js';
-import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
-import type { Scenario } from '../../../harness/index.js';
-import { experimentsOf } from '../../../harness/check/checks.js';
-import { exploredProperties } from '../../../harness/check/explored-run.js';
-import { warningKindOf } from '../../../harness/wording/warning.js';
 import { FUZZ_RUNS } from '../fuzz/default-runs.js';
 import type { FuzzOptions } from '../fuzz/fuzz-seed.js';
 import { seedIndex } from '../fuzz/seed-index.js';
-import { experimentSearchOf } from '../strategies/self-model/self-model.js';
 import { strategyOf } from '../strategies/portfolio.js';
-import { laterSeedCount, type SystemKind } from './fix-budget.js';
-import { freedomOf, type Freedom } from './variation.js';
-import { reportingChecks } from './reporting-checks.js';
-import { workloadRequests } from '../../../engine/operations/workload-requests.js';
-import { hasFollowUps } from './follows-workload.js';
+import { experimentSearchOf } from '../strategies/self-model/self-model.js';
 import { changeableRequests, type ChangeableRequests } from './changed-requests.js';
+import { laterSeedCount, type SystemKind } from './fix-budget.js';
+import { hasFollowUps } from './follows-workload.js';
 import { requestSearchOf, type RequestSearch } from './new-requests.js';
-import { requestsOf } from '../../../engine/operations/requests-of.js';
-import { addsFaults } from '../../../harness/swarm/adds-faults.js';
-import { allowedEverywhere } from '../../../harness/swarm/allowed-faults.js';
+import { reportingChecks } from './reporting-checks.js';
+import { freedomOf, type Freedom } from './variation.js';
 
 /** The facts about a scenario that guide the search for a repro's failure. They are data, so a worker can send them. */
 export interface FixPlan {

@@ -1,7 +1,6 @@
 import type { NotChecked } from '../../../engine/index.js';
-import type { RunVerdict } from '../../../harness/check/scenario-run.js';
+import { OUTSIDE_STATE, type RunVerdict } from '../../../harness/search-entry.js';
 import type { FixResult } from './confirm-fix.js';
-import { OUTSIDE_STATE } from '../../../harness/instances/outside-state.js';
 
 interface FixEvidence {
   readonly result: FixResult['result'];

@@ -1,8 +1,7 @@
-import { compileDistribution } from '../../../engine/random/distribution.js';
 import type { HistoryEvent, NextRequest, RunResult } from '../../../engine/index.js';
 import { requestsOf } from '../../../engine/operations/requests-of.js';
-import type { Scenario } from '../../../harness/index.js';
-import { beforeFinalReads } from '../../../harness/description/final-reads.js';
+import { compileDistribution } from '../../../engine/random/distribution.js';
+import { beforeFinalReads, type Scenario } from '../../../harness/search-entry.js';
 
 /** True if some operation of the workload has follow-up requests. */
 export function hasFollowUps({ clients }: Scenario): boolean {

@@ -1,6 +1,6 @@
 import { definedFields } from '../../../base/maps.js';
+import type { Scenario } from '../../../harness/search-entry.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
-import type { Scenario } from '../../../harness/index.js';
 import { fuzzSeed } from '../fuzz/fuzz-seed.js';
 import { doubtInvariants } from '../invariants/doubt-invariants.js';
 import type { FixHost } from './confirm-fix.js';

@@ -1,13 +1,10 @@
 import { definedFields } from '../../../base/maps.js';
 import { ms, type Micros, type OpeningPhase } from '../../../engine/index.js';
 import { requestsOf } from '../../../engine/operations/requests-of.js';
-import { descriptionOf } from '../../../harness/description/system-description.js';
-import type { Scenario } from '../../../harness/index.js';
-import { FEW_NODES, recoveryTimeOf } from '../../../harness/swarm/plan-frame.js';
-import { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
+import { descriptionOf, FEW_NODES, recoveryTimeOf, SeededDraws, type Scenario } from '../../../harness/search-entry.js';
 import { originOf } from '../../diagnosis/repro/origin.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
-import { mayVaryLoad } from '../strategies/probes/aimed-plan.js';
+import { mayVaryLoad } from '../strategies/horizon.js';
 import { requestsIn } from './other-requests.js';
 import { timesIn } from './plan-times.js';
 import { mayBeExtended, retimed, seedOfVariation, type Freedom } from './variation.js';

@@ -1,5 +1,5 @@
 import type { Fault, Micros, ScriptedOperation } from '../../../engine/index.js';
-import type { RunPlan } from '../../../harness/index.js';
+import type { RunPlan } from '../../../harness/search-entry.js';
 
 /** Faults or operations to add to a plan, whose own entries from `at` on then happen `length` later. */
 export interface Insertion {

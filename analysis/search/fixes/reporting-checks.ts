@@ -1,13 +1,17 @@
-import type { Repro } from '../../diagnosis/repro/repro.js';
 import type { NotChecked } from '../../../engine/index.js';
 import { protocolsOf } from '../../../engine/layout/parts-of.js';
 import { electionRuleOf, isElectionRule } from '../../../engine/programs/election-rules.js';
 import { TESTS_END, TESTS_PASS } from '../../../engine/programs/test-properties.js';
 import { qualified } from '../../../engine/protocol/system-layout.js';
-import { historyCheckOf } from '../../../harness/history/history-checks.js';
-import type { Scenario } from '../../../harness/index.js';
-import { hasPositions } from '../../../harness/liveness/lasting-faults.js';
-import { strictProperty, STUCK, warningKindOf } from '../../../harness/wording/warning.js';
+import {
+  hasPositions,
+  historyCheckOf,
+  strictProperty,
+  STUCK,
+  warningKindOf,
+  type Scenario,
+} from '../../../harness/search-entry.js';
+import type { Repro } from '../../diagnosis/repro/repro.js';
 
 /** The rules that the simulator enforces in every run. No scenario can switch them off. */
 const RULES: ReadonlySet<string> = new Set([

@@ -1,9 +1,7 @@
-import type { Repro } from '../../diagnosis/repro/repro.js';
-import { isServed } from '../../../engine/operations/is-served.js';
 import type { NotChecked } from '../../../engine/index.js';
-import { notCheckedIn } from '../../../harness/check/coverage.js';
-import type { Scenario, ScenarioRun } from '../../../harness/index.js';
-import { warningKindOf } from '../../../harness/wording/warning.js';
+import { isServed } from '../../../engine/operations/is-served.js';
+import { notCheckedIn, warningKindOf, type Scenario, type ScenarioRun } from '../../../harness/search-entry.js';
+import type { Repro } from '../../diagnosis/repro/repro.js';
 import { neededRequests } from './fix-plan.js';
 import { missingCheck, reportingChecks } from './reporting-checks.js';
 

@@ -1,12 +1,9 @@
-import { withCurrentLabel } from '../../../harness/stored/runtime-version.js';
-import { hasRandomWorkload } from '../../diagnosis/shrink/plan-entries.js';
+import { UsageError, type HostServices } from '../../../engine/index.js';
+import { diagnosed, optionsForCause, withCurrentLabel, type Scenario } from '../../../harness/search-entry.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 import { runRepro } from '../../diagnosis/repro/run-repro.js';
 import { mayBeDueToShrinking } from '../../diagnosis/repro/waived-liveness.js';
-import { UsageError, type HostServices } from '../../../engine/index.js';
-import type { Scenario } from '../../../harness/index.js';
-import { optionsForCause } from '../../../harness/run/purpose.js';
-import { diagnosed } from '../../../harness/wording/warning-text.js';
+import { hasRandomWorkload } from '../../diagnosis/shrink/plan-entries.js';
 import { totalsOfRun, type CheckTotal } from '../fuzz/check-tally.js';
 import { followsWorkload } from './follows-workload.js';
 

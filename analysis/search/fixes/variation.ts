@@ -1,28 +1,32 @@
-import { originOf } from '../../diagnosis/repro/origin.js';
-import type { Repro } from '../../diagnosis/repro/repro.js';
-import { edit } from '../../diagnosis/shrink/edit.js';
-import { hasRandomWorkload } from '../../diagnosis/shrink/plan-entries.js';
-import { withRecoveryStart } from '../../diagnosis/shrink/recovery-period.js';
 import { familyOf } from '../../../engine/faults/fault.js';
 import type { Fault, HostServices, Micros, ScriptedOperation } from '../../../engine/index.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { DEFAULT } from '../../../engine/random/choice-override.js';
 import { ms } from '../../../engine/time.js';
-import { isAboutService } from '../../../harness/check/liveness.js';
-import type { RunPlan, Scenario } from '../../../harness/index.js';
-import { finalReadsOf } from '../../../harness/description/final-reads.js';
-import { withPlan } from '../../../harness/run/plan.js';
-import { allowedEverywhere, needsMajority } from '../../../harness/swarm/allowed-faults.js';
-import { hasFinalInvariant } from '../../../harness/swarm/final-invariants.js';
-import { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
-import { warningKindOf } from '../../../harness/wording/warning.js';
+import {
+  addsFaults,
+  allowedEverywhere,
+  finalReadsOf,
+  hasFinalInvariant,
+  isAboutService,
+  needsMajority,
+  SeededDraws,
+  warningKindOf,
+  withPlan,
+  type RunPlan,
+  type Scenario,
+} from '../../../harness/search-entry.js';
+import { originOf } from '../../diagnosis/repro/origin.js';
+import type { Repro } from '../../diagnosis/repro/repro.js';
+import { edit } from '../../diagnosis/shrink/edit.js';
+import { hasRandomWorkload } from '../../diagnosis/shrink/plan-entries.js';
+import { withRecoveryStart } from '../../diagnosis/shrink/recovery-period.js';
 import { addableFaults, withAddedFault, type AddableFaults } from './added-fault.js';
 import { addableReads, withAddedReads, type AddableRead } from './added-reads.js';
 import { restartAt, restartPoints, type RestartPoint } from './added-restart.js';
 import { addableWrites, earlierWrites } from './added-writes.js';
-import { startOf, timesIn, type Insertion } from './plan-times.js';
-import { addsFaults } from '../../../harness/swarm/adds-faults.js';
 import { hasFollowUps } from './follows-workload.js';
+import { startOf, timesIn, type Insertion } from './plan-times.js';
 
 /** The changes to a repro that stay within its scenario's fault model. Its random choices may always change. */
 export interface Freedom {

@@ -1,6 +1,5 @@
 import type { FaultFamily, NotChecked } from '../../../engine/index.js';
-import { reachGaps, scaleGaps } from '../../../harness/reach/gaps.js';
-import { nameList } from '../../../harness/wording/name-list.js';
+import { nameList, reachGaps, scaleGaps } from '../../../harness/search-entry.js';
 import type { CampaignTally } from './campaign-tally.js';
 
 /** With this many servers, a majority remains if one fails. */

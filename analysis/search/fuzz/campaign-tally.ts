@@ -1,12 +1,12 @@
 import { extended } from '../../../base/objects.js';
-import { addedReach, type Reach } from '../../../harness/reach/reach.js';
+import { addedReach, type Reach } from '../../../harness/search-entry.js';
+import { campaignCause, causeIn } from '../../diagnosis/shrink/cause.js';
 import { addedTotals, type CheckTotal } from './check-tally.js';
 import { addedCoverage, type CodeCoverage } from './code-coverage.js';
 import { FaultTally, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
 import type { SeedOutcome } from './fuzz-seed.js';
 import { missedByBoth, type Missed } from './missed.js';
 import { addedMatrices, type RequestMatrix } from './request-matrix.js';
-import { campaignCause, causeIn } from '../../diagnosis/shrink/cause.js';
 import { addWarnedRuns, type WarnedRuns } from './warned-runs.js';
 
 /**

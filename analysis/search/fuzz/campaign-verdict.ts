@@ -1,5 +1,4 @@
-import type { RunVerdict } from '../../../harness/check/scenario-run.js';
-import { openPoint, type PassedEvidence } from '../../../harness/verdict/open-point.js';
+import { openPoint, type PassedEvidence, type RunVerdict } from '../../../harness/search-entry.js';
 import { areFewUndecided } from './check-tally.js';
 
 /** All that is known about a campaign, or about the shards that were merged. */

@@ -1,12 +1,11 @@
 import { definedFields, groupBy } from '../../../base/maps.js';
-import type { CampaignTally } from './campaign-tally.js';
-import type { SeedOutcome } from './fuzz-seed.js';
+import { FINDING_KINDS, isMinorProperty } from '../../../harness/search-entry.js';
 import type { ExaminedFailure } from '../../diagnosis/causes/failures-in-run.js';
 import { haveSameCause, type Signature, type SignedFailure } from '../../diagnosis/causes/signature.js';
 import { DETERMINISM } from '../../diagnosis/repro/determinism.js';
 import { campaignCause, type GroupedFailure } from '../../diagnosis/shrink/cause.js';
-import { FINDING_KINDS } from '../../../harness/fields/finding-kinds.js';
-import { isMinorProperty } from '../../../harness/wording/warning.js';
+import type { CampaignTally } from './campaign-tally.js';
+import type { SeedOutcome } from './fuzz-seed.js';
 
 /** The results of `failuresInRun`, by seed. */
 export type Examinations = Readonly<Record<string, readonly ExaminedFailure[]>>;

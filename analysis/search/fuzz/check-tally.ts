@@ -1,6 +1,5 @@
-import type { CheckCoverage } from '../../../harness/check/coverage.js';
+import { isPrecondition, type CheckCoverage } from '../../../harness/search-entry.js';
 import { seedIndex } from './seed-index.js';
-import { isPrecondition } from '../../../harness/check/checks-nothing.js';
 
 /** The coverage of one check over many runs. */
 export interface CheckTotal {

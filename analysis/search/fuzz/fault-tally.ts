@@ -1,9 +1,6 @@
-import type { FaultFamily, RunResult } from '../../../engine/index.js';
 import { familyOf } from '../../../engine/faults/fault.js';
-import type { Scenario } from '../../../harness/index.js';
-import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
-import { whyNeverInjected } from '../../../harness/check/written-faults.js';
-import { whyNoPacketMatched } from '../../../harness/wording/program-notes.js';
+import type { FaultFamily, RunResult } from '../../../engine/index.js';
+import { whyNeverInjected, whyNoPacketMatched, type Scenario, type SwarmPlan } from '../../../harness/search-entry.js';
 
 /** The number of faults that were injected for one seed. */
 export interface FaultOutcome {

@@ -1,20 +1,27 @@
 import { definedFields, getOrInsert } from '../../../base/maps.js';
 import { extended } from '../../../base/objects.js';
-import type { Repro } from '../../diagnosis/repro/repro.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
-import type { Scenario, ScenarioRun } from '../../../harness/index.js';
-import { judgePlan } from '../../../harness/judge/judge-plan.js';
-import { PROBE_SEED } from '../../../harness/judge/sole-server.js';
-import { ReachRecord } from '../../../harness/reach/reach-record.js';
-import { bugOf } from '../../../harness/check/apply-checks.js';
-import { disabledBug } from '../../../harness/check/disabled-bug.js';
-import { PURPOSE } from '../../../harness/run/purpose.js';
-import { variedOptions } from '../../../harness/swarm/swarm-environment.js';
+import {
+  addsFaults,
+  bugOf,
+  disabledBug,
+  judgePlan,
+  needsFullRuns,
+  PROBE_SEED,
+  PURPOSE,
+  ReachRecord,
+  variedOptions,
+  writtenStrategyCoverage,
+  type Scenario,
+  type ScenarioRun,
+} from '../../../harness/search-entry.js';
+import type { Repro } from '../../diagnosis/repro/repro.js';
 import { planOf } from '../strategies/plan-of.js';
 import { FOLLOW_UPS, omitsTwins, strategyOf } from '../strategies/portfolio.js';
+import { endingsCoverage } from '../strategies/recipes/short-walks.js';
 import { STORED_PLAN, storedFailure } from '../strategies/stored-plan.js';
+import { phases } from '../strategies/strategies.js';
 import type { SeenViolation } from '../strategies/strategy.js';
-import { endingsCoverage } from '../strategies/walk/walk.js';
 import { addedTotals, totalsOfRun, type CheckTotal } from './check-tally.js';
 import { isConclusion, judgeSeed } from './judge-seed.js';
 import { HandlerCoverage } from './missed.js';
@@ -29,10 +36,6 @@ import {
   type SeedOutcome,
 } from './seed-outcome.js';
 import { withSkippedFinalChecks } from './skipped-final-checks.js';
-import { addsFaults } from '../../../harness/swarm/adds-faults.js';
-import { phases } from '../strategies/strategies.js';
-import { needsFullRuns } from '../../../harness/swarm/final-invariants.js';
-import { writtenStrategyCoverage } from '../../../harness/check/written-faults.js';
 
 export type { FuzzOptions, SeedOutcome };
 

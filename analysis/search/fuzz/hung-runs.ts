@@ -1,6 +1,12 @@
-import { runScenario, type Added, type RunOptions, type Scenario, type ScenarioRun } from '../../../harness/index.js';
-import { PURPOSE } from '../../../harness/run/purpose.js';
-import { decide } from '../../../harness/verdict/decide.js';
+import {
+  decide,
+  PURPOSE,
+  runScenario,
+  type Added,
+  type RunOptions,
+  type Scenario,
+  type ScenarioRun,
+} from '../../../harness/search-entry.js';
 import type { PlannedRun } from '../strategies/strategy.js';
 
 export const HANDLERS_RETURN = 'handlers-return';

@@ -1,12 +1,16 @@
-import type { CheckCoverage } from '../../../harness/check/coverage.js';
-import { isAboutService, isSafety } from '../../../harness/check/liveness.js';
-import { violates } from '../../../harness/check/scenario-run.js';
-import { descriptionOf } from '../../../harness/description/system-description.js';
-import { runScenario, type Scenario } from '../../../harness/index.js';
-import { withLimits, type Attempt } from '../../../harness/judge/judge-plan.js';
-import { PURPOSE } from '../../../harness/run/purpose.js';
-import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
-import { forbids } from '../../../harness/wording/warning.js';
+import {
+  forbids,
+  isAboutService,
+  isSafety,
+  PURPOSE,
+  runScenario,
+  violates,
+  withLimits,
+  type Attempt,
+  type CheckCoverage,
+  type Scenario,
+  type SwarmPlan,
+} from '../../../harness/search-entry.js';
 import { comparedModes, DETERMINISM } from '../../diagnosis/repro/determinism.js';
 import { planOf } from '../strategies/plan-of.js';
 import { usualRefusals } from '../strategies/probes/usual-refusals.js';
@@ -119,8 +123,10 @@ function sumOf(
   const faults = new FaultTally();
   for (const { plan, run } of passed) faults.take(faultOutcome(scenario, plan, run.result));
   const results = passed.map(({ run }) => run.result);
-  const checks = passed.flatMap(({ run }) => (run.verdict === 'ok' ? run.coverage : []));
-  const meant = checks.filter(({ check }) => descriptionOf(scenario).hasEndings || !isAboutService(check));
+  const meant = passed.flatMap(({ run, proposal }) => {
+    const checks = run.verdict === 'ok' ? run.coverage : [];
+    return proposal.checks === 'safety' ? checks.filter(({ check }) => !isAboutService(check)) : checks;
+  });
   const covered = passed.flatMap(({ proposal }) => proposal.covers ?? []);
   const undecided = passed.flatMap(({ run }) =>
     run.verdict === 'undecided' ? { check: 'the safety of some walks', reason: run.undecided } : [],

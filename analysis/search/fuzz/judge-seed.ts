@@ -1,11 +1,15 @@
+import {
+  atFullLength,
+  failedWith,
+  keepingViolation,
+  unrepeated,
+  violates,
+  type Attempt,
+  type ScenarioRun,
+  type SwarmPlan,
+} from '../../../harness/search-entry.js';
 import { comparedModes } from '../../diagnosis/repro/determinism.js';
-import type { ScenarioRun } from '../../../harness/index.js';
-import type { Attempt } from '../../../harness/judge/judge-plan.js';
-import { violates } from '../../../harness/check/scenario-run.js';
-import { unrepeated } from '../../../harness/verdict/unrepeated.js';
-import { atFullLength, type SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
 import type { Conclusion, SeenViolation } from '../strategies/strategy.js';
-import { failedWith, keepingViolation } from '../../../harness/verdict/decide.js';
 
 /** The runs that a seed has made, and the means to make more. */
 export interface SeedEvidence {

@@ -3,7 +3,7 @@ import type { AnyProtocol, HostServices } from '../../../engine/index.js';
 import { partsOf } from '../../../engine/layout/parts-of.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { qualified, type Part } from '../../../engine/protocol/system-layout.js';
-import type { Scenario } from '../../../harness/index.js';
+import type { Scenario } from '../../../harness/search-entry.js';
 
 /**
  * The marks and handlers that no run reached, and that the campaign therefore did not test. In a composed system, each

@@ -1,11 +1,15 @@
-import { isEarlier, type StoredLabel } from '../../../harness/stored/runtime-version.js';
-import type { ScenarioRun, Settings } from '../../../harness/index.js';
-import type { Published } from '../../../harness/schema/published-schema.js';
+import {
+  isEarlier,
+  type Published,
+  type ScenarioRun,
+  type Settings,
+  type StoredLabel,
+} from '../../../harness/search-entry.js';
 import { findDepartures, type Departure } from '../../diagnosis/explain/departures.js';
 import { lostCommitsOf, type ShownLostCommit } from '../../diagnosis/explain/lost-commits.js';
 import { unrecoveredParts } from '../../diagnosis/explain/unrecovered.js';
-import { makeRepro, type Repro } from '../../diagnosis/repro/repro.js';
 import { reproText } from '../../diagnosis/repro/repro-text.js';
+import { makeRepro, type Repro } from '../../diagnosis/repro/repro.js';
 
 /**
  * The data that the visualizer needs besides a run's events: a description of the run, and a repro for re-running it.

@@ -1,8 +1,13 @@
-import { optional } from '../../../harness/check/coverage.js';
-import { disabledBugOfRun } from '../../../harness/check/disabled-bug.js';
-import { runScenario, type RunOptions, type Scenario, type Settings } from '../../../harness/index.js';
-import { ReachRecord } from '../../../harness/reach/reach-record.js';
-import { PURPOSE } from '../../../harness/run/purpose.js';
+import {
+  disabledBugOfRun,
+  optional,
+  PURPOSE,
+  ReachRecord,
+  runScenario,
+  type RunOptions,
+  type Scenario,
+  type Settings,
+} from '../../../harness/search-entry.js';
 import { makeRepro } from '../../diagnosis/repro/repro.js';
 import { totalsOfRun } from './check-tally.js';
 import { NO_FAULTS } from './fault-tally.js';

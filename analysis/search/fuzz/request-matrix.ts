@@ -1,6 +1,6 @@
 import { groupBy } from '../../../base/maps.js';
 import { compareText } from '../../../checkers/values.js';
-import { CELL_STATUSES, FINDING_KINDS } from '../../../harness/fields/finding-kinds.js';
+import { CELL_STATUSES, FINDING_KINDS } from '../../../harness/search-entry.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 
 /** The pairs of requests and the faults that a campaign with `model: self` has tried. */

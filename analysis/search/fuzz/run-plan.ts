@@ -1,22 +1,29 @@
 import { definedFields } from '../../../base/maps.js';
 import type { ExecutionMode } from '../../../engine/config.js';
-import { historyCheckOf } from '../../../harness/history/history-checks.js';
-import { isSafety } from '../../../harness/check/liveness.js';
-import { areCheckedOnline } from '../../../harness/check/properties/online-properties.js';
-import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '../../../harness/index.js';
-import type { Attempt } from '../../../harness/judge/judge-plan.js';
-import { hasSafetyTrial } from '../../../harness/judge/storage-trials.js';
-import { hasEndedTooEarly } from '../../../harness/liveness/early-end.js';
-import { PURPOSE } from '../../../harness/run/purpose.js';
-import { violates, type JudgedRun } from '../../../harness/check/scenario-run.js';
-import { violationInStep } from '../../../harness/verdict/unrepeated.js';
-import { atFullLength, type SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
+import {
+  areCheckedOnline,
+  atFullLength,
+  hasEndedTooEarly,
+  hasPassedChecks,
+  hasSafetyTrial,
+  historyCheckOf,
+  isSafety,
+  PURPOSE,
+  runScenario,
+  stuckRuleOf,
+  violates,
+  violationInStep,
+  type Attempt,
+  type JudgedRun,
+  type RunOptions,
+  type Scenario,
+  type ScenarioRun,
+  type SwarmPlan,
+} from '../../../harness/search-entry.js';
 import type { SeenViolation } from '../strategies/strategy.js';
 import { isSampledForCorruptions } from './check-tally.js';
 import { isSameRun, runOfHang, type HungRun } from './hung-runs.js';
 import type { LastingSymptoms } from './symptom-samples.js';
-import { stuckRuleOf } from '../../../harness/warnings/defects.js';
-import { hasPassedChecks } from '../../../harness/liveness/has-passed-checks.js';
 
 export interface AttemptOptions extends Pick<
   RunOptions,

@@ -1,18 +1,22 @@
 import { isEndless } from '../../../engine/faults/fault.js';
 import type { Fault, HostServices, Violation } from '../../../engine/index.js';
-import { choosesFreely } from '../../../harness/description/outage-policy.js';
-import { runScenario, type Scenario, type ScenarioRun } from '../../../harness/index.js';
-import { PROBE_SEED } from '../../../harness/judge/sole-server.js';
-import { PURPOSE } from '../../../harness/run/purpose.js';
-import { violates } from '../../../harness/check/scenario-run.js';
-import { violationInStep } from '../../../harness/verdict/unrepeated.js';
-import { horizonOf } from '../strategies/probes/aimed-plan.js';
-import { lengthFor } from '../../../harness/swarm/plan-frame.js';
-import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
+import {
+  choosesFreely,
+  isSafety,
+  lengthFor,
+  PROBE_SEED,
+  PURPOSE,
+  runScenario,
+  violates,
+  violationInStep,
+  type Scenario,
+  type ScenarioRun,
+  type SwarmPlan,
+} from '../../../harness/search-entry.js';
+import { horizonOf } from '../strategies/horizon.js';
 import { allowsFamiliesOf } from '../strategies/plan-of.js';
 import type { SeenViolation } from '../strategies/strategy.js';
 import { runPlan, type PlanOptions } from './run-plan.js';
-import { isSafety } from '../../../harness/check/liveness.js';
 
 type ProbeOptions = Pick<PlanOptions, 'bug' | 'host'> & { readonly seen: SeenViolation[] };
 

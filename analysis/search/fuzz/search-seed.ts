@@ -1,21 +1,27 @@
 import { definedFields } from '../../../base/maps.js';
 import { extended } from '../../../base/objects.js';
-import type { Repro } from '../../diagnosis/repro/repro.js';
 import type { HostServices } from '../../../engine/index.js';
-import type { Scenario, ScenarioRun, Settings } from '../../../harness/index.js';
-import { judgePlan, type Attempt, type PlanRunner } from '../../../harness/judge/judge-plan.js';
-import { PROBE_SEED } from '../../../harness/judge/sole-server.js';
-import { hasSafetyTrial } from '../../../harness/judge/storage-trials.js';
-import { ReachRecord } from '../../../harness/reach/reach-record.js';
-import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
+import {
+  hasSafetyTrial,
+  judgePlan,
+  PROBE_SEED,
+  ReachRecord,
+  type Attempt,
+  type PlanRunner,
+  type Scenario,
+  type ScenarioRun,
+  type Settings,
+  type SwarmPlan,
+} from '../../../harness/search-entry.js';
+import type { Repro } from '../../diagnosis/repro/repro.js';
 import { FOLLOW_UPS, strategyOf, type SeedAssignment } from '../strategies/portfolio.js';
 import type { ProbeContext } from '../strategies/probes/probe-cache.js';
 import { profileOf } from '../strategies/probes/profile-of.js';
 import { dense } from '../strategies/strategies.js';
 import type { Conclusion, PlannedRun, SearchContext, SeenViolation, Strategy } from '../strategies/strategy.js';
 import type { HungRun } from './hung-runs.js';
-import { isConclusion } from './judge-seed.js';
 import { judgeProposals, type PlanJudge } from './judge-proposals.js';
+import { isConclusion } from './judge-seed.js';
 import { runPlan, type AttemptOptions } from './run-plan.js';
 import { runProbe } from './run-probe.js';
 import { SymptomSamples, type LastingSymptoms } from './symptom-samples.js';

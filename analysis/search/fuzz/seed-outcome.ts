@@ -1,12 +1,17 @@
-import { makeRepro, type Repro } from '../../diagnosis/repro/repro.js';
 import type { StackFrame } from '../../../engine/index.js';
 import { KILLED_MARK } from '../../../engine/nodes/signals.js';
-import { firstRows } from '../../../harness/check/outcome-comparison.js';
-import { hasExhaustedEvents } from '../../../harness/check/undecided.js';
-import type { Scenario, ScenarioRun, Settings } from '../../../harness/index.js';
-import type { Attempt } from '../../../harness/judge/judge-plan.js';
-import type { Reach } from '../../../harness/reach/reach.js';
-import { diagnosed } from '../../../harness/wording/warning-text.js';
+import {
+  diagnosed,
+  firstRows,
+  hasExhaustedEvents,
+  type Attempt,
+  type CheckCoverage,
+  type Reach,
+  type Scenario,
+  type ScenarioRun,
+  type Settings,
+} from '../../../harness/search-entry.js';
+import { makeRepro, type Repro } from '../../diagnosis/repro/repro.js';
 import type { Conclusion, SeenViolation } from '../strategies/strategy.js';
 import { totalsOfRun, type CheckTotal } from './check-tally.js';
 import type { CodeCoverage } from './code-coverage.js';
@@ -14,7 +19,6 @@ import { faultOutcome, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
 import type { HandlerCoverage, Missed } from './missed.js';
 import type { RequestMatrix } from './request-matrix.js';
 import { warningsOfSeed, type WarnedRuns } from './warned-runs.js';
-import type { CheckCoverage } from '../../../harness/check/coverage.js';
 
 /**
  * The outcome of running one seed. It holds only a summary of the run, because a campaign may run a very large number

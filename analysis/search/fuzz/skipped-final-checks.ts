@@ -1,10 +1,7 @@
 import type { NotChecked } from '../../../engine/index.js';
 import { STOPPED_BEFORE_FINAL_CHECK } from '../../../engine/nodes/invariants.js';
-import type { Scenario } from '../../../harness/index.js';
-import { experimentsOf } from '../../../harness/check/checks.js';
-import { finalInvariantsOf } from '../../../harness/swarm/final-invariants.js';
+import { editAdvice, experimentsOf, finalInvariantsOf, type Scenario } from '../../../harness/search-entry.js';
 import type { CheckTotal } from './check-tally.js';
-import { editAdvice } from '../../../harness/wording/edit-advice.js';
 
 /** Marks the totals of one seed whose runs all stopped before a final check that needs a full run. */
 export function withSkippedFinalChecks(scenario: Scenario, totals: readonly CheckTotal[]): readonly CheckTotal[] {

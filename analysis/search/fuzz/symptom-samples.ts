@@ -1,6 +1,5 @@
 import { getOrInsert } from '../../../base/maps.js';
-import type { Scenario, ScenarioRun } from '../../../harness/index.js';
-import type { ContinuationShortcuts } from '../../../harness/check/scenario-run.js';
+import type { ContinuationShortcuts, Scenario, ScenarioRun } from '../../../harness/search-entry.js';
 import { seedIndex } from './seed-index.js';
 
 /** Another worker may have to repeat the samples, so the first seeds of a campaign do without them. */

@@ -1,3 +1,4 @@
+import type { ExecutionMode } from '../../../engine/config.js';
 import {
   Simulation,
   type AnyProtocol,
@@ -11,9 +12,7 @@ import {
 import { mapProtocols } from '../../../engine/layout/system-protocol.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { changesBetween, valueAt } from '../../../engine/trace/changes.js';
-import { simulationConfig, type Scenario } from '../../../harness/index.js';
-import { experimentsOf } from '../../../harness/check/checks.js';
-import type { ExecutionMode } from '../../../engine/config.js';
+import { experimentsOf, simulationConfig, type Scenario } from '../../../harness/search-entry.js';
 
 /** A difference between two runs that should have been identical. */
 export interface Difference {

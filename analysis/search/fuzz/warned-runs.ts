@@ -1,10 +1,9 @@
+import { definedFields } from '../../../base/maps.js';
 import { counted } from '../../../checkers/values.js';
 import { formatDuration } from '../../../engine/time.js';
-import type { ScenarioRun, Settings, Warning } from '../../../harness/index.js';
-import { strictProperty } from '../../../harness/wording/warning.js';
+import { strictProperty, type ScenarioRun, type Settings, type Warning } from '../../../harness/search-entry.js';
 import { makeRepro, reproOf, type Repro } from '../../diagnosis/repro/repro.js';
 import { HANDLERS_RETURN } from './hung-runs.js';
-import { definedFields } from '../../../base/maps.js';
 
 /** The runs of a campaign that had a warning with one cause. The message and the repro are those of the first. */
 export interface WarnedRuns extends Pick<Warning, 'kind' | 'message' | 'cause' | 'isQuestion'> {

@@ -1,12 +1,12 @@
 import type { AnyProtocol, HostServices } from '../../../engine/index.js';
 import { partsOf } from '../../../engine/layout/parts-of.js';
-import type { Scenario } from '../../../harness/index.js';
+import type { Scenario } from '../../../harness/search-entry.js';
 import { catalogueWhere, scenarioNamed } from '../../../scenarios/catalogue.js';
-import { fuzzSeed, type SeedOutcome } from './fuzz-seed.js';
 import { runRepro } from '../../diagnosis/repro/run-repro.js';
+import { writtenOut } from '../../diagnosis/shrink/explicit-plan.js';
 import { shrink } from '../../diagnosis/shrink/shrink.js';
 import { tryRepro } from '../../diagnosis/shrink/try-repro.js';
-import { writtenOut } from '../../diagnosis/shrink/explicit-plan.js';
+import { fuzzSeed, type SeedOutcome } from './fuzz-seed.js';
 
 /** A protocol with one of its planted bugs enabled, or with none. */
 export interface Specimen {

@@ -1,6 +1,6 @@
 import { groupBy } from '../../../base/maps.js';
 import type { NodeId, World } from '../../../engine/index.js';
-import type { PlanRandom } from '../../../harness/swarm/plan-random.js';
+import type { PlanRandom } from '../../../harness/search-entry.js';
 import { isContainer, valuesAt, withValueAt, type StatePath } from './state-path.js';
 import { plainView, type AlteredNodes, type Read, type View } from './watched-world.js';
 

@@ -1,9 +1,9 @@
 import { definedFields } from '../../../base/maps.js';
 import { Simulation, type AnyProtocol, type Invariant } from '../../../engine/index.js';
-import { initialMemory } from '../../../engine/nodes/checked-invariant.js';
 import { mapProtocols } from '../../../engine/layout/system-protocol.js';
+import { initialMemory } from '../../../engine/nodes/checked-invariant.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
-import { simulationConfig, type RunOptions, type Scenario } from '../../../harness/index.js';
+import { simulationConfig, type RunOptions, type Scenario } from '../../../harness/search-entry.js';
 import { drawSwarm } from '../strategies/draw-swarm.js';
 import type { DoubtedInvariant } from './doubted-invariant.js';
 import { InvariantTrial } from './invariant-trial.js';

@@ -1,7 +1,7 @@
 import { getOrInsert } from '../../../base/maps.js';
-import { takeMemento } from '../../../engine/nodes/memento.js';
 import { clone, seconds, type Invariant, type Micros, type NodeId, type World } from '../../../engine/index.js';
-import { PlanRandom } from '../../../harness/swarm/plan-random.js';
+import { takeMemento } from '../../../engine/nodes/memento.js';
+import { PlanRandom } from '../../../harness/search-entry.js';
 import { withAlteredField, withCopiedState, withField, type Donors } from './alterations.js';
 import { FieldSurvey } from './field-survey.js';
 import { MemorySurvey } from './memory-survey.js';

@@ -1,7 +1,6 @@
 import type { HostServices } from '../../../engine/index.js';
-import { PURPOSE } from '../../../harness/run/purpose.js';
+import { PURPOSE, runScenario, type Scenario, type ScenarioRun } from '../../../harness/search-entry.js';
 import { fuzzSeed } from '../fuzz/fuzz-seed.js';
-import { runScenario, type Scenario, type ScenarioRun } from '../../../harness/index.js';
 
 /** One seed of a campaign. */
 export interface MutantTrial {

@@ -1,7 +1,5 @@
 import type { RecordedViolation, RunResult } from '../../../engine/index.js';
-import type { CheckCoverage } from '../../../harness/check/coverage.js';
-import type { RunOptions, Scenario } from '../../../harness/index.js';
-import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
+import type { CheckCoverage, RunOptions, Scenario, SwarmPlan } from '../../../harness/search-entry.js';
 import type { FaultOutcome } from '../fuzz/fault-tally.js';
 
 /** A run that a strategy asks for. `judgeProposals` makes it, and decides what it means. */

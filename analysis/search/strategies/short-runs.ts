@@ -1,6 +1,6 @@
 // The totals of a seed that makes several short runs.
 
-import type { CheckCoverage } from '../../../harness/check/coverage.js';
+import type { CheckCoverage } from '../../../harness/search-entry.js';
 
 /** A check counts if any run gave it something to examine. No check is required of so short a run. */
 export function bestCoverage(entries: readonly Pick<CheckCoverage, 'check' | 'reason'>[]): CheckCoverage[] {

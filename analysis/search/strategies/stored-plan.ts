@@ -1,6 +1,5 @@
 import { UsageError, type HostServices } from '../../../engine/index.js';
-import type { Scenario, ScenarioRun } from '../../../harness/index.js';
-import { PURPOSE } from '../../../harness/run/purpose.js';
+import { PURPOSE, type Scenario, type ScenarioRun } from '../../../harness/search-entry.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 import { runRepro } from '../../diagnosis/repro/run-repro.js';
 import { allowsFamiliesOf } from './plan-of.js';

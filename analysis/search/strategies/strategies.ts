@@ -1,19 +1,12 @@
-// One line for each strategy.
+// Every strategy. `weights.ts` divides the seeds among them.
 export { asWritten } from './as-written/as-written.js';
-export { barrier } from './barrier/barrier.js';
-export { chaos } from './chaos/chaos.js';
 export { dense } from './dense/dense.js';
 export { endAtCrash } from './end-at-crash/end-at-crash.js';
-export { interrupt } from './interrupt/interrupt.js';
-export { outlast } from './outlast/outlast.js';
-export { overtake } from './overtake/overtake.js';
 export { phases } from './phases/phases.js';
-export { pressure } from './pressure/pressure.js';
-export { repeat } from './repeat/repeat.js';
+export { calm, walk } from './recipes/short-walks.js';
+export { barrier, chaos, interrupt, outlast, overtake, pressure, repeat, sweep } from './recipes/timed-strategies.js';
 export { selfModel } from './self-model/self-model.js';
 export { spreadCalls } from './spread-calls/spread-calls.js';
 export { storage } from './storage/storage.js';
-export { sweep } from './sweep/sweep.js';
 export { twins } from './twins/twins.js';
 export { uniform } from './uniform/uniform.js';
-export { walk } from './walk/walk.js';

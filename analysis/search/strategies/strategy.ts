@@ -1,11 +1,17 @@
-import type { Proposal, SeedTotals } from './proposal.js';
 import type { HostServices, NotChecked, RecordedViolation } from '../../../engine/index.js';
-import type { CheckCoverage } from '../../../harness/check/coverage.js';
-import type { Added, RunPlan, Scenario, ScenarioRun, Settings } from '../../../harness/index.js';
-import type { Attempt } from '../../../harness/judge/judge-plan.js';
-import type { ReachRecord } from '../../../harness/reach/reach-record.js';
-import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
+import type {
+  Added,
+  Attempt,
+  CheckCoverage,
+  ReachRecord,
+  RunPlan,
+  Scenario,
+  ScenarioRun,
+  Settings,
+  SwarmPlan,
+} from '../../../harness/search-entry.js';
 import type { RequestMatrix } from '../fuzz/request-matrix.js';
+import type { Proposal, SeedTotals } from './proposal.js';
 
 /**
  * A way to search for a failure. It turns a seed into explicit plans, which `judgeProposals` runs and judges.

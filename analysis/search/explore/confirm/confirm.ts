@@ -1,21 +1,27 @@
 import { ms, seconds, type Micros } from '../../../../engine/index.js';
 import { TRUE_CLOCKS } from '../../../../engine/nodes/clock.js';
+import { DEFAULT } from '../../../../engine/random/choice-override.js';
 import { DEFAULT_CHOICE } from '../../../../engine/random/choices.js';
-import { DEADLOCK } from '../../../../harness/check/explored-run.js';
-import { openRun, type RunPlan, type Scenario, type ScenarioRun, type Settings } from '../../../../harness/index.js';
+import {
+  DEADLOCK,
+  openRun,
+  PURPOSE,
+  type RunPlan,
+  type Scenario,
+  type ScenarioRun,
+  type Settings,
+} from '../../../../harness/search-entry.js';
 import { reproOf, type Repro } from '../../../diagnosis/repro/repro.js';
 import { optionsOf, runRepro, scenarioOf } from '../../../diagnosis/repro/run-repro.js';
-import { PURPOSE } from '../../../../harness/run/purpose.js';
-import type { Bounds } from '../model/limits/bounds.js';
-import type { ModelViolation } from '../model/monitors/violation.js';
 import { freshState, initialRow } from '../model/initial-state.js';
+import type { Bounds } from '../model/limits/bounds.js';
 import { ExploredModel } from '../model/model.js';
+import type { ModelViolation } from '../model/monitors/violation.js';
 import { setUp, type Setup } from '../model/setup.js';
 import type { PathStep, StepChoice } from '../model/step.js';
 import type { Counterexample } from '../search/search-types.js';
 import { choiceOverrides, followSteps, NEVER, nodeOf, type Pacing } from './follow-steps.js';
 import { fires, firstEarlyStep, realTimes, timerRanges, TimerSpans, type TimerRange } from './real-times.js';
-import { DEFAULT } from '../../../../engine/random/choice-override.js';
 
 /** A path that exploration found, with the run that its model stands for. */
 export interface FoundPath {

@@ -1,4 +1,5 @@
 import type { Client } from '../../../../engine/clients/open-operation.js';
+import { CALL, CALL_DESCRIPTIONS } from '../../../../engine/events/events.js';
 import { targeted } from '../../../../engine/faults/target-key.js';
 import {
   choiceKey,
@@ -11,9 +12,8 @@ import {
   type Plain,
   type Simulation,
 } from '../../../../engine/index.js';
-import { CALL, CALL_DESCRIPTIONS } from '../../../../engine/events/events.js';
 import { REQUEST_PREFIX } from '../../../../engine/protocol/runtime.js';
-import { awaitedEvents } from '../../../../harness/check/run-state.js';
+import { awaitedEvents } from '../../../../harness/search-entry.js';
 import { refOf } from '../model/clients.js';
 import { SURVIVORS, type PathStep, type StepMessage, type StepRequest } from '../model/step.js';
 

@@ -1,6 +1,5 @@
 import type { LivenessGoal, Simulation, SimulationConfig } from '../../../../engine/index.js';
-import { DEADLOCK } from '../../../../harness/check/explored-run.js';
-import type { Scenario } from '../../../../harness/schema/scenario.js';
+import { DEADLOCK, type Scenario } from '../../../../harness/search-entry.js';
 import { MISSING } from '../search/pair-table.js';
 import { ReadTree } from '../search/read-tree.js';
 import {
@@ -11,19 +10,19 @@ import {
   type Reductions,
   type TransitionSystem,
 } from '../transition-system.js';
-import type { Bounds } from './limits/bounds.js';
 import type { NodeMove } from './context.js';
-import { modelCoverageOf, whyNoDeadlockCheck, type ModelCoverage } from './limits/coverage.js';
 import { encode } from './encoding.js';
-import { growingFields, type GrowingField } from './limits/growing-fields.js';
 import { freshState, initialRow, withSilentStarts } from './initial-state.js';
+import type { Bounds } from './limits/bounds.js';
+import { modelCoverageOf, whyNoDeadlockCheck, type ModelCoverage } from './limits/coverage.js';
+import { growingFields, type GrowingField } from './limits/growing-fields.js';
+import { Reached } from './limits/reached.js';
 import { ExploredModel } from './model.js';
+import { together, type ModelViolation } from './monitors/violation.js';
 import { CUTTING_BOUNDS } from './operations.js';
 import { pausedSetup, pausedState, unbornNodes } from './paused-run.js';
-import { Reached } from './limits/reached.js';
 import { setUp, type ScenarioSize, type Setup } from './setup.js';
 import { silentStep, type PathStep } from './step.js';
-import { together, type ModelViolation } from './monitors/violation.js';
 
 export type { ModelViolation };
 

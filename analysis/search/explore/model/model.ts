@@ -1,24 +1,24 @@
 import { numbered } from '../../../../checkers/values.js';
 import type { FairStep } from '../../../../engine/index.js';
-import type { Scenario } from '../../../../harness/schema/scenario.js';
+import type { Scenario } from '../../../../harness/search-entry.js';
 import type { Move, Reductions, Refutation } from '../transition-system.js';
-import { BudgetSlot } from './limits/budget.js';
 import { ClientMoves } from './client-moves.js';
 import type { ModelContext, Scheduling } from './context.js';
 import type { Renaming } from './deep-copy.js';
 import { declarationsOf } from './field-rules.js';
+import { BudgetSlot } from './limits/budget.js';
+import { ModelWorld } from './model-world.js';
 import { HistoryMonitor } from './monitors/history-monitor.js';
 import { InvariantMonitor } from './monitors/invariant-monitor.js';
 import { ModelNetwork } from './network.js';
 import { NodeMoves } from './node-moves.js';
+import { ONE_INCARNATION } from './node-state.js';
 import { cutBy, Operations } from './operations.js';
 import { Parts, type PartTable } from './parts.js';
 import type { Setup } from './setup.js';
 import { silentStep, type PathStep } from './step.js';
 import { renamingsOf } from './symmetry.js';
 import { ModelRequests } from './workload.js';
-import { ModelWorld } from './model-world.js';
-import { ONE_INCARNATION } from './node-state.js';
 
 /** The components of a model. Each owns some slots of the state, and contributes moves or updates. */
 export class ExploredModel implements ModelContext {

@@ -7,21 +7,18 @@ import {
   type Protocol,
   type SimulationConfig,
 } from '../../../../engine/index.js';
-import { requestsOf } from '../../../../engine/operations/requests-of.js';
-import { mentions } from '../../../../engine/operations/template.js';
-import { nodeNames } from '../../../../engine/layout/node-names.js';
 import { Interner } from '../../../../engine/kernel/interner.js';
+import { nodeNames } from '../../../../engine/layout/node-names.js';
+import { isComposed } from '../../../../engine/layout/parts-of.js';
+import { startsTwins } from '../../../../engine/layout/twin-names.js';
 import { setUpNodes } from '../../../../engine/nodes/node-setup.js';
 import type { NodeTable } from '../../../../engine/nodes/nodes.js';
-import { isComposed } from '../../../../engine/layout/parts-of.js';
+import { requestsOf } from '../../../../engine/operations/requests-of.js';
+import { mentions } from '../../../../engine/operations/template.js';
 import { nodeKindOf } from '../../../../engine/protocol/node-kind.js';
-import { simulationConfig } from '../../../../harness/run/run.js';
-import type { Scenario } from '../../../../harness/schema/scenario.js';
-import { allowedFaults } from '../../../../harness/swarm/allowed-faults.js';
+import { allowedFaults, byzantineLimits, simulationConfig, type Scenario } from '../../../../harness/search-entry.js';
 import type { Bounds, ExploredFaultKind } from './limits/bounds.js';
 import type { PausedWorkload } from './paused-workload.js';
-import { startsTwins } from '../../../../engine/layout/twin-names.js';
-import { byzantineLimits } from '../../../../harness/swarm/byzantine-limits.js';
 
 /** Everything about a model that is the same in all its states. */
 export interface Setup {

@@ -1,6 +1,6 @@
 import type { Fault, Micros, Plain, ScriptedOperation } from '../../../../engine/index.js';
 import { US_PER_MS } from '../../../../engine/time.js';
-import type { SeededDraws } from '../../../../harness/swarm/seeded-draws.js';
+import type { SeededDraws } from '../../../../harness/search-entry.js';
 
 /** An administrative request, such as `addServer`, `elect` or `leave`. */
 export interface AdministratorRequest {

@@ -2,8 +2,7 @@ import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Distribution, Fault, FaultFamily, Micros, NodeSelector } from '../../../../engine/index.js';
 import { DEFAULT_LATENCY } from '../../../../engine/network/links.js';
 import { US_PER_MS } from '../../../../engine/time.js';
-import type { SeededDraws } from '../../../../harness/swarm/seeded-draws.js';
-import type { Scenario } from '../../../../harness/schema/scenario.js';
+import type { Scenario, SeededDraws } from '../../../../harness/search-entry.js';
 
 /**
  * The latency of a late message. It exceeds typical election timeouts, so the message can arrive under a later leader.

@@ -1,10 +1,8 @@
 import type { DiskConfig, Fault, FaultFamily, ScriptedOperation } from '../../../../engine/index.js';
+import { clientsOf, type Scenario, type SeededDraws } from '../../../../harness/search-entry.js';
 import { administratorRequests } from './administrators.js';
 import { lateMessages } from './late-messages.js';
 import { powerCuts, tearingDisk } from './power-cuts.js';
-import { clientsOf } from '../../../../harness/run/run.js';
-import type { Scenario } from '../../../../harness/schema/scenario.js';
-import type { SeededDraws } from '../../../../harness/swarm/seeded-draws.js';
 
 /** The fraction of a run, from its start, in which administrative requests are sent. */
 const REQUEST_PERIOD = 0.6;

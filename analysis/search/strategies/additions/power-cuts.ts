@@ -1,7 +1,7 @@
 import { targeted } from '../../../../engine/faults/target-key.js';
 import type { DiskConfig, Fault, Micros, NodeSelector } from '../../../../engine/index.js';
 import { US_PER_MS } from '../../../../engine/time.js';
-import type { SeededDraws } from '../../../../harness/swarm/seeded-draws.js';
+import type { SeededDraws } from '../../../../harness/search-entry.js';
 
 const CUTS_MAX = 4;
 /**

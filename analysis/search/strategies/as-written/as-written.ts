@@ -1,6 +1,5 @@
-import { NO_ADDITIONS } from '../../../../harness/swarm/swarm-plan.js';
+import { AS_WRITTEN, NO_ADDITIONS } from '../../../../harness/search-entry.js';
 import type { Strategy } from '../strategy.js';
-import { AS_WRITTEN } from '../../../../harness/swarm/adds-faults.js';
 
 /** Adds nothing to the scenario, so seeds differ only in their random choices. */
 export const asWritten: Strategy = {

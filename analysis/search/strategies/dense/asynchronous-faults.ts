@@ -1,7 +1,9 @@
 import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Distribution, Fault, Micros } from '../../../../engine/index.js';
+import { FEW_NODES } from '../../../../harness/search-entry.js';
 import { withTail } from '../additions/late-messages.js';
-import { FEW_NODES, ifAllowed, type PlanFrame } from '../../../../harness/swarm/plan-frame.js';
+import { ifAllowed } from '../frame.js';
+import type { WindowFrame } from './window.js';
 
 /** The largest numbers of link faults and of restarts in one plan. */
 const LINK_FAULTS_MAX = 100;
@@ -10,10 +12,10 @@ const RESTARTS_MAX = 30;
 const PERIODS_MAX = 150;
 
 /** True if the seed is asynchronous, and the protocol's messages may be late and may overtake each other. */
-export function isAsynchronous(frame: PlanFrame): boolean {
-  const { allowed, types, nodes, isDatagram, scenario } = frame;
+export function isAsynchronous(frame: WindowFrame): boolean {
+  const { allowed, labels, nodes, isDatagram, scenario } = frame;
   const isAllowed = allowed.families.includes('link') && scenario.swarm?.late !== false;
-  return frame.isAsynchronous && isAllowed && isDatagram && types.length > 0 && nodes.length > 1;
+  return frame.isAsynchronous && isAllowed && isDatagram && labels.length > 0 && nodes.length > 1;
 }
 
 /**
@@ -21,8 +23,8 @@ export function isAsynchronous(frame: PlanFrame): boolean {
  * A message is prompt, lost, or late by one or more rounds. A node therefore often misses one phase and receives the
  * next. Restarts take almost no time, so a late message reaches the next incarnation instead of a node that is down.
  */
-export function asynchronousFaults(frame: PlanFrame): Fault[] {
-  const { random, allowed, types, begin, end, roundTrip, longest } = frame;
+export function asynchronousFaults(frame: WindowFrame): Fault[] {
+  const { random, allowed, labels, begin, end, roundTrip, longest } = frame;
   // A round takes either a few round trips, or one of the protocol's timeouts.
   const delayMax = random.logUniform(roundTrip, Math.max(6 * roundTrip, random.chance(0.2) ? longest / 3 : 0));
   // A round completes quickly if the other messages are prompt, so more rounds overtake a late message.
@@ -30,7 +32,7 @@ export function asynchronousFaults(frame: PlanFrame): Fault[] {
   const late = (percent: number): Distribution => withTail(prompt, percent, { uniform: [0, delayMax] });
   const throughout = { do: 'link', at: begin, for: end - begin } as const;
   // Many bugs need several late messages of one type while all others are prompt, which equal odds rarely produce.
-  const slowTypes = random.chance(0.8) ? random.sample(types, random.integer(1, Math.ceil(types.length / 3))) : [];
+  const slowTypes = random.chance(0.8) ? random.sample(labels, random.integer(1, Math.ceil(labels.length / 3))) : [];
   const hasSlowType = slowTypes.length > 0;
   const rule = {
     latency: late(hasSlowType ? random.logUniform(1, 25) : random.integer(25, 45)),
@@ -45,7 +47,7 @@ export function asynchronousFaults(frame: PlanFrame): Fault[] {
   return [
     // This includes the clients' links, so that a new request can overtake the messages of the last one.
     { ...throughout, from: 'all', bothWays: true, rule: { latency: prompt } },
-    { ...throughout, types, rule },
+    { ...throughout, types: labels, rule },
     ...(hasSlowType ? [{ ...throughout, types: slowTypes, rule: { latency: late(random.integer(50, 99)) } }] : []),
     ...(random.chance(hasSlowType ? 0.3 : 0.6) ? missedPhases(frame, delayMax) : []),
     ...restarts(frame, delayMax),
@@ -53,7 +55,7 @@ export function asynchronousFaults(frame: PlanFrame): Fault[] {
 }
 
 /** Restarts some nodes so often that most late messages cross a restart. Their periods differ, so their order varies. */
-function periodicRestarts({ random, nodes, begin, end, roundTrip }: PlanFrame, delayMax: Micros): Fault[] {
+function periodicRestarts({ random, nodes, begin, end, roundTrip }: WindowFrame, delayMax: Micros): Fault[] {
   const downtime = Math.ceil(roundTrip / 100);
   return random.sample(nodes, random.integer(1, Math.min(nodes.length, FEW_NODES))).flatMap((target): Fault[] => {
     const every = random.logUniform(delayMax / 5, 2 * delayMax);
@@ -65,15 +67,15 @@ function periodicRestarts({ random, nodes, begin, end, roundTrip }: PlanFrame, d
 }
 
 /** Returns faults that each drop or hold one type of message on some links to one node, for a few rounds. */
-function missedPhases(frame: PlanFrame, delayMax: Micros): Fault[] {
-  const { random, nodes, types, end } = frame;
+function missedPhases(frame: WindowFrame, delayMax: Micros): Fault[] {
+  const { random, nodes, labels, end } = frame;
   const lasts = random.logUniform(delayMax, 3 * delayMax);
   const rule = random.chance(0.4) ? { loss: 1 } : { hold: true };
   return timesIn(frame, lasts / 4, LINK_FAULTS_MAX).map((at) => ({
     do: 'link',
     from: random.sample(nodes, Math.ceil(nodes.length / 2)),
     to: random.pick(nodes),
-    types: [random.pick(types)],
+    types: [random.pick(labels)],
     rule,
     at,
     for: Math.min(end - at, lasts),
@@ -81,12 +83,12 @@ function missedPhases(frame: PlanFrame, delayMax: Micros): Fault[] {
 }
 
 /** Returns restarts that are about as far apart as messages are late. Most wait for one type of message. */
-function quickRestarts(frame: PlanFrame, delayMax: Micros): Fault[] {
-  const { random, nodes, types, end, roundTrip } = frame;
+function quickRestarts(frame: WindowFrame, delayMax: Micros): Fault[] {
+  const { random, nodes, labels, end, roundTrip } = frame;
   const gap = random.logUniform(delayMax / 2, 2 * delayMax);
   const downtime = Math.ceil(roundTrip / 100);
   const victim = random.chance(0.6) ? { node: random.pick(nodes) } : {};
-  const event = random.chance(0.75) ? { sent: random.pick(types), ...victim } : null;
+  const event = random.chance(0.75) ? { sent: random.pick(labels), ...victim } : null;
   return timesIn(frame, gap, RESTARTS_MAX).flatMap((at): Fault[] => {
     const after = random.logUniform(roundTrip / 100, roundTrip / 2);
     const until = Math.min(at + 2 * gap, end - after - downtime);
@@ -100,7 +102,7 @@ function quickRestarts(frame: PlanFrame, delayMax: Micros): Fault[] {
 }
 
 /** Returns random times in the fault window that are `gap` apart on average, unless that would be too many. */
-function timesIn({ random, begin, end }: PlanFrame, gap: Micros, countMax: number): Micros[] {
+function timesIn({ random, begin, end }: WindowFrame, gap: Micros, countMax: number): Micros[] {
   const length = Math.min(countMax, Math.ceil((end - begin) / gap));
   return Array.from({ length }, () => random.integer(begin, end - 1)).sort((a, b) => a - b);
 }

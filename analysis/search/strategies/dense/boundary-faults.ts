@@ -1,11 +1,13 @@
+import { together } from '../moves/move.js';
 import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Action, Fault, FaultFamily, LinkRule, Trigger, NodeSelector } from '../../../../engine/index.js';
 import { ANY_MESSAGE } from '../../../../engine/programs/operating-system.js';
 import { REQUEST_PREFIX } from '../../../../engine/protocol/runtime.js';
-import { drawDuration, singleFault, type Disturbance } from './disturbances.js';
+import { drawDuration, type Disturbance } from './disturbances.js';
 import { recurringFaults, serialFaults, type RuleSource } from './fault-episodes.js';
 import { everyLinkRule } from './network-faults.js';
-import { ifAllowed, type PlanFrame } from '../../../../harness/swarm/plan-frame.js';
+import { ifAllowed } from '../frame.js';
+import type { WindowFrame } from './window.js';
 
 /** A part at one end of a boundary. */
 interface Side {
@@ -30,14 +32,14 @@ export interface Boundary {
  * Returns faults that disturb the calls across a boundary: lost, held and late requests and replies, partitions between
  * the two parts, and crashes or pauses at either end in the middle of a call. A fault must be allowed by both parts.
  */
-export function boundaryFaults(system: PlanFrame, boundary: Boundary, isSerial: boolean): Fault[] {
+export function boundaryFaults(system: WindowFrame, boundary: Boundary, isSerial: boolean): Fault[] {
   const { caller, callee, requests } = boundary;
   const families = callee.families.filter(
     (family) => CALL_FAMILIES.includes(family) && (caller?.families.includes(family) ?? true),
   );
   // Calls travel as datagrams that are never duplicated, whatever transports the two parts use.
   const allowed = { ...system.allowed, families, duplicates: false };
-  const frame: PlanFrame = { ...system, allowed, requests, isDatagram: true };
+  const frame: WindowFrame = { ...system, allowed, requests, isDatagram: true };
   const source = new CallRules(boundary);
   if (isSerial) return serialFaults(frame, source);
   return [...recurringFaults(frame, source), ...(families.includes('link') ? source.unreliableLinks(frame) : [])];
@@ -55,7 +57,7 @@ class CallRules implements RuleSource {
   }
 
   /** Picks one of the four events of a call, or none. */
-  trigger(frame: PlanFrame): Trigger | null {
+  trigger(frame: WindowFrame): Trigger | null {
     const { caller, callee } = this;
     const request = requestType(frame);
     const reply = frame.requests.length === 0 ? ANY_MESSAGE : 'reply:ok';
@@ -69,7 +71,7 @@ class CallRules implements RuleSource {
     ]);
   }
 
-  disturbance(frame: PlanFrame, when: Trigger | null): Disturbance {
+  disturbance(frame: WindowFrame, when: Trigger | null): Disturbance {
     const { random, roundTrip } = frame;
     const [caller, callee] = this.ends(frame, when);
     const node = this.boundary.caller !== null && random.chance(0.6) ? caller : callee;
@@ -91,11 +93,11 @@ class CallRules implements RuleSource {
       [ifAllowed(frame, 'crash', 1.5), [targeted({ do: 'crash', target: node }), random.pick([instant, duration])]],
       [ifAllowed(frame, 'pause', 1), [targeted({ do: 'pause', target: node }), duration]],
     ]);
-    return singleFault(action, lasts);
+    return { duration: lasts, parts: together(action) };
   }
 
   /** Returns a fault that loses or delays some of the calls throughout the fault window, in some runs. */
-  unreliableLinks(frame: PlanFrame): Fault[] {
+  unreliableLinks(frame: WindowFrame): Fault[] {
     const { random, begin, end } = frame;
     const rule = { ...everyLinkRule(frame), ...(random.chance(0.3) && { loss: random.logUniform(3, 40) / 100 }) };
     if (Object.keys(rule).length === 0) return [];
@@ -103,7 +105,7 @@ class CallRules implements RuleSource {
   }
 
   /** Selects nodes on each side: the ends of the triggering call, a random node, a copy or a whole part. */
-  private ends({ random }: PlanFrame, when: Trigger | null): readonly [caller: NodeSelector, callee: NodeSelector] {
+  private ends({ random }: WindowFrame, when: Trigger | null): readonly [caller: NodeSelector, callee: NodeSelector] {
     const { caller, callee, copies } = this.boundary;
     const [calling, called] = when?.node === this.caller ? ['subject', 'peer'] : ['peer', 'subject'];
     const ofEvent = when === null ? 0 : 4;
@@ -123,12 +125,12 @@ class CallRules implements RuleSource {
   }
 }
 
-function requestType({ random, requests }: PlanFrame): string {
+function requestType({ random, requests }: WindowFrame): string {
   return requests.length === 0 ? ANY_MESSAGE : REQUEST_PREFIX + random.pick(requests);
 }
 
 /** Late messages, unlike held ones, are overtaken by the messages that are sent after the fault has ended. */
-function drawRule({ random, scenario }: PlanFrame, duration: number): LinkRule {
+function drawRule({ random, scenario }: WindowFrame, duration: number): LinkRule {
   return random.weighted<LinkRule>([
     [2, { loss: 1 }],
     [2, { hold: true }],

@@ -2,7 +2,7 @@ import { selectorOf } from '../../../../engine/selectors/node-selector.js';
 import { hasTarget, targetOf, targeted } from '../../../../engine/faults/target-key.js';
 import type { Fault, PartitionShape, NodeSelector } from '../../../../engine/index.js';
 import { qualified } from '../../../../engine/protocol/system-layout.js';
-import type { PlanFrame } from '../../../../harness/swarm/plan-frame.js';
+import type { WindowFrame } from './window.js';
 
 /**
  * Rewrites a fault that was drawn for a cluster alone, so that it affects only one copy of a part. For example, a crash
@@ -11,7 +11,7 @@ import type { PlanFrame } from '../../../../harness/swarm/plan-frame.js';
  * @param frame the frame from which the fault was drawn, whose `nodes` are those of the copy
  * @param hasPeers false if the nodes do not talk to each other. Network faults then cut them off from other parts.
  */
-export function confinedTo(frame: PlanFrame, copy: string, hasPeers: boolean, fault: Fault): Fault {
+export function confinedTo(frame: WindowFrame, copy: string, hasPeers: boolean, fault: Fault): Fault {
   const scope = new CopyScope(frame, copy);
   const when = fault.when && { when: { ...fault.when, node: copy } };
   if (hasTarget(fault)) return targeted({ ...fault, ...when, target: scope.confined(targetOf(fault)) });
@@ -33,7 +33,7 @@ export function confinedTo(frame: PlanFrame, copy: string, hasPeers: boolean, fa
 
 class CopyScope {
   constructor(
-    private readonly frame: PlanFrame,
+    private readonly frame: WindowFrame,
     private readonly copy: string,
   ) {}
 

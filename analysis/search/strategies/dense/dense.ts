@@ -1,16 +1,15 @@
-import type { Scenario } from '../../../../harness/index.js';
-import { swarmFamilies } from '../../../../harness/schema/swarm-schema.js';
-import { allowedFaults } from '../../../../harness/swarm/allowed-faults.js';
-import { densePlan } from './dense-plan.js';
+import { allowedFaults, descriptionOf, swarmFamilies, type Scenario } from '../../../../harness/search-entry.js';
+import { seedsOf } from '../seeds-of.js';
 import type { Strategy } from '../strategy.js';
-import { weightFor } from '../weight-for.js';
+import { SEEDS_ON_REQUEST } from '../weights.js';
+import { densePlan } from './dense-plan.js';
 
 /** Many random faults in a short window. */
 export const dense = {
   name: 'dense',
   plan: densePlan,
   weight: (scenario) =>
-    weightFor(scenario, { handlers: 6, programs: 3, peers: 6, cluster: asksForMore(scenario) ? 12 : 4 }),
+    descriptionOf(scenario).suitsWalks && asksForMore(scenario) ? SEEDS_ON_REQUEST.dense : seedsOf('dense', scenario),
   *propose({ scenario, seed }) {
     yield { plan: densePlan(scenario, seed) };
   },

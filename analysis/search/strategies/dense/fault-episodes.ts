@@ -1,11 +1,13 @@
+import { extended } from '../../../../base/objects.js';
 import { familyOf } from '../../../../engine/faults/fault.js';
 import type { Fault, Micros, Trigger } from '../../../../engine/index.js';
 import { ANY_MARK } from '../../../../engine/faults/triggers.js';
 import { REQUEST_PREFIX } from '../../../../engine/protocol/runtime.js';
 import { asynchronousFaults, isAsynchronous } from './asynchronous-faults.js';
-import { drawDisturbance, takesDuration, type Disturbance } from './disturbances.js';
+import { drawDisturbance, type Disturbance } from './disturbances.js';
 import { networkFaults } from './network-faults.js';
-import type { PlanFrame, RunKind } from '../../../../harness/swarm/plan-frame.js';
+import { faultOfPart } from '../moves/move.js';
+import type { WindowFrame, RunKind } from './window.js';
 
 /** The largest number of rules, by kind of run. In a flood, more faults would keep requests from being served. */
 const RULES_MAX: Readonly<Record<RunKind, number>> = { brief: 7, short: 7, long: 4, flood: 2 };
@@ -28,14 +30,14 @@ interface Rule {
 
 /** The source of a rule's trigger and disturbances. */
 export interface RuleSource {
-  trigger(frame: PlanFrame): Trigger | null;
-  disturbance(frame: PlanFrame, when: Trigger | null, victim: string): Disturbance;
+  trigger(frame: WindowFrame): Trigger | null;
+  disturbance(frame: WindowFrame, when: Trigger | null, victim: string): Disturbance;
 }
 
 const CLUSTER: RuleSource = { trigger: drawTrigger, disturbance: drawDisturbance };
 
 /** Returns the temporary faults for one cluster: asynchrony, one episode at a time, or many that overlap. */
-export function clusterFaults(frame: PlanFrame, isSerial: boolean): Fault[] {
+export function clusterFaults(frame: WindowFrame, isSerial: boolean): Fault[] {
   if (isAsynchronous(frame)) return asynchronousFaults(frame);
   return isSerial ? serialFaults(frame) : [...recurringFaults(frame), ...networkFaults(frame)];
 }
@@ -45,7 +47,7 @@ export function clusterFaults(frame: PlanFrame, isSerial: boolean): Fault[] {
  * than once, such as two leaders in a row that are cut off just after their election. Independent faults rarely
  * produce that.
  */
-export function recurringFaults(frame: PlanFrame, source = CLUSTER): Fault[] {
+export function recurringFaults(frame: WindowFrame, source = CLUSTER): Fault[] {
   const { random, allowed, nodes, kind } = frame;
   if (allowed.families.length === 0) return [];
   const victim = random.pick(nodes);
@@ -64,7 +66,7 @@ export function recurringFaults(frame: PlanFrame, source = CLUSTER): Fault[] {
  * Draws a new rule for each episode, and starts the next episode at about the time when the last one ends. Some bugs
  * show only in a system that is otherwise healthy, so overlapping faults would mask them.
  */
-export function serialFaults(frame: PlanFrame, source = CLUSTER): Fault[] {
+export function serialFaults(frame: WindowFrame, source = CLUSTER): Fault[] {
   const { random, allowed, nodes, begin, end, longest } = frame;
   const faults: Fault[] = [];
   const pause = (): Micros => random.logUniform(Math.max(longest / 30, (end - begin) / 60), longest / 6);
@@ -78,7 +80,7 @@ export function serialFaults(frame: PlanFrame, source = CLUSTER): Fault[] {
   return faults;
 }
 
-function drawRule(frame: PlanFrame, source: RuleSource, victim: string): Rule {
+function drawRule(frame: WindowFrame, source: RuleSource, victim: string): Rule {
   const { random, begin, end, roundTrip, longest } = frame;
   const when = source.trigger(frame);
   const disturbances = Array.from({ length: random.chance(0.2) ? 2 : 1 }, () =>
@@ -105,20 +107,20 @@ function drawRule(frame: PlanFrame, source: RuleSource, victim: string): Rule {
  * Picks one of the protocol's message types, marks or requests. Each name is equally likely, so a message that is sent
  * once per election gets as many faults as a heartbeat.
  */
-function drawTrigger({ random, types, requests, scenario: { protocol } }: PlanFrame): Trigger | null {
+function drawTrigger({ random, labels, requests, scenario: { protocol } }: WindowFrame): Trigger | null {
   const { marks = [ANY_MARK] } = protocol;
   const ifAny = (list: readonly unknown[], weight: number): number => (list.length > 0 ? weight : 0);
   return random.weighted<() => Trigger | null>([
     [2.5, () => null],
-    [ifAny(types, 2.5), () => ({ sent: random.pick(types) })],
-    [ifAny(types, 2.5), () => ({ delivered: random.pick(types) })],
+    [ifAny(labels, 2.5), () => ({ sent: random.pick(labels) })],
+    [ifAny(labels, 2.5), () => ({ delivered: random.pick(labels) })],
     [ifAny(marks, 1.5), () => ({ mark: random.pick(marks) })],
     [ifAny(requests, 0.5), () => ({ sent: 'reply:ok' })],
     [ifAny(requests, 0.5), () => ({ delivered: REQUEST_PREFIX + random.pick(requests) })],
   ])();
 }
 
-function repeated(frame: PlanFrame, rule: Rule): Fault[] {
+function repeated(frame: WindowFrame, rule: Rule): Fault[] {
   const { random, begin, end } = frame;
   const { when, gap } = rule;
   const faults: Fault[] = [];
@@ -138,7 +140,7 @@ function repeated(frame: PlanFrame, rule: Rule): Fault[] {
  * @param at the time of injection, or the time from which the rule's event is awaited
  * @param deadline the time after which the event is no longer awaited
  */
-function episode(frame: PlanFrame, rule: Rule, at: Micros, deadline: Micros): Fault[] {
+function episode(frame: WindowFrame, rule: Rule, at: Micros, deadline: Micros): Fault[] {
   const { random, end } = frame;
   const { when, disturbances, delayMax, times } = rule;
   const delay = Math.floor(delayMax * random.unit());
@@ -150,14 +152,12 @@ function episode(frame: PlanFrame, rule: Rule, at: Micros, deadline: Micros): Fa
     const until = Math.min(end - length - delay, deadline);
     if (length < 1 || until < at) return [];
     const trigger = when && { ...when, ...(nth > 1 && { nth }), from: at, until };
-    return disturbance.parts(length).map(({ action, offset, lasts }): Fault => {
-      const after = delay + offset;
-      return {
-        ...action,
+    return disturbance.parts(length).map((part): Fault => {
+      const after = delay + part.offset;
+      return extended(faultOfPart(part), {
         ...(trigger === null ? { at: at + after } : { when: trigger, ...(after > 0 && { after }) }),
-        ...(takesDuration(action) && { for: lasts }),
         ...(times > 1 && { times }),
-      };
+      });
     });
   });
 }

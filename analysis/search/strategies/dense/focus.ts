@@ -1,16 +1,20 @@
 import type { AnyProtocol } from '../../../../engine/index.js';
-import { DEFAULT_LATENCY } from '../../../../engine/network/links.js';
 import { copiesOf, isComposed } from '../../../../engine/layout/parts-of.js';
+import { DEFAULT_LATENCY } from '../../../../engine/network/links.js';
 import { nodeKindOf } from '../../../../engine/protocol/node-kind.js';
 import type { Part } from '../../../../engine/protocol/system-layout.js';
 import { compileDistribution } from '../../../../engine/random/distribution.js';
-import { declaredPermanent } from '../../../../harness/description/outage-policy.js';
-import { descriptionOf } from '../../../../harness/description/system-description.js';
-import type { Added } from '../../../../harness/check/added.js';
-import { resizedSystem } from '../../../../harness/swarm/resized-system.js';
-import type { Scenario } from '../../../../harness/schema/scenario.js';
-import { FEW_NODES, mayBeQuorumSize, SMALLER } from '../../../../harness/swarm/plan-frame.js';
-import type { SeededDraws } from '../../../../harness/swarm/seeded-draws.js';
+import {
+  declaredPermanent,
+  descriptionOf,
+  FEW_NODES,
+  mayBeQuorumSize,
+  resizedSystem,
+  SMALLER,
+  type Added,
+  type Scenario,
+  type SeededDraws,
+} from '../../../../harness/search-entry.js';
 import { callDepth, clustersOf } from './system-faults.js';
 
 /** The fraction of a system's seeds that disturb only one cluster. Other faults would keep requests from reaching it. */

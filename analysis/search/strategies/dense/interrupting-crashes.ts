@@ -3,9 +3,8 @@ import type { Fault, NodeSelector, Trigger } from '../../../../engine/index.js';
 import { protocolOfNode } from '../../../../engine/layout/parts-of.js';
 import { ANY_SYSTEM_CALL, SYSTEM_CALLS } from '../../../../engine/programs/system-calls.js';
 import { nodeKindOf } from '../../../../engine/protocol/node-kind.js';
-import type { PlanFrame } from '../../../../harness/swarm/plan-frame.js';
-import type { SeededDraws } from '../../../../harness/swarm/seeded-draws.js';
-import { namedBy } from '../../../../harness/faults/named-by.js';
+import { namedBy, type SeededDraws } from '../../../../harness/search-entry.js';
+import type { WindowFrame } from './window.js';
 
 /** The fraction of seeds whose crashes may wait for system calls, and the fraction of their crashes that do. */
 const INTERRUPTING = { seeds: 0.4, crashes: 0.6 };
@@ -18,7 +17,7 @@ const NTH_MAX = [1, 1, 2, 4, 8, 32];
  * Makes some of the crashes of programs wait for a system call. A crash at a fixed time falls between two steps, so it
  * could never separate the truncation in `writeFileSync` from its write.
  */
-export function withInterruptingCrashes(draws: SeededDraws, frame: PlanFrame, faults: readonly Fault[]): Fault[] {
+export function withInterruptingCrashes(draws: SeededDraws, frame: WindowFrame, faults: readonly Fault[]): Fault[] {
   const isWanted =
     nodeKindOf(frame.scenario.protocol).boot !== undefined && draws.chance('interrupt', INTERRUPTING.seeds);
   return faults.map((fault, i) => {
@@ -42,7 +41,7 @@ export function withInterruptingCrashes(draws: SeededDraws, frame: PlanFrame, fa
 }
 
 /** False if the selector may match a part that runs a protocol, whose crash would wait for a system call in vain. */
-function runsPrograms({ scenario, nodes }: PlanFrame, selector: NodeSelector = 'all'): boolean {
+function runsPrograms({ scenario, nodes }: WindowFrame, selector: NodeSelector = 'all'): boolean {
   const names = [...(namedBy(scenario, selector) ?? nodes)];
   return names.every(
     (name) => nodes.includes(name) && nodeKindOf(protocolOfNode(scenario.protocol, name)).boot !== undefined,

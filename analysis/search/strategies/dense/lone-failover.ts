@@ -1,8 +1,8 @@
 import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Fault } from '../../../../engine/index.js';
+import type { SeededDraws } from '../../../../harness/search-entry.js';
 import { drawDuration } from './disturbances.js';
-import type { PlanFrame } from '../../../../harness/swarm/plan-frame.js';
-import type { SeededDraws } from '../../../../harness/swarm/seeded-draws.js';
+import type { WindowFrame } from './window.js';
 
 /** The fraction of the seeds with this plan, if failovers are allowed. */
 const LONE_FAILOVER = 0.5;
@@ -11,7 +11,7 @@ const LONE_FAILOVER = 0.5;
  * Returns one failover of an otherwise healthy system, or null for the seeds that mix failovers with other faults. The
  * standbys fall behind first. Otherwise only a commit of the last few milliseconds could be lost.
  */
-export function loneFailover(draws: SeededDraws, frame: PlanFrame): Fault[] | null {
+export function loneFailover(draws: SeededDraws, frame: WindowFrame): Fault[] | null {
   const { random, allowed, begin, end } = frame;
   if (!allowed.families.includes('failover') || !draws.chance('lone failover', LONE_FAILOVER)) return null;
   const lag = Math.ceil((end - begin) * (0.2 + 0.3 * random.unit()));

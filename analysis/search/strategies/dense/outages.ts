@@ -1,10 +1,9 @@
 import { preparationEnd } from '../../../../engine/clients/client-phase.js';
 import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Action, Fault, Micros } from '../../../../engine/index.js';
-import type { Scenario } from '../../../../harness/schema/scenario.js';
-import { faultPeriodOf, ifAllowed, type FaultWindow, type PlanFrame } from '../../../../harness/swarm/plan-frame.js';
-import type { PlanRandom } from '../../../../harness/swarm/plan-random.js';
-import { slowestRoundTrip } from '../../../../harness/swarm/time-scales.js';
+import { faultPeriodOf, slowestRoundTrip, type PlanRandom, type Scenario } from '../../../../harness/search-entry.js';
+import { ifAllowed } from '../frame.js';
+import type { FaultWindow, WindowFrame } from './window.js';
 
 /*
  * Long outages of one node in an otherwise healthy system. Client libraries have keep-alives, leases, watchdogs and
@@ -31,7 +30,7 @@ export function drawOutageWindow(random: PlanRandom, scenario: Scenario): FaultW
 }
 
 /** Fills the window with outages of one kind. Between two of them, the system has some time to recover. */
-export function outages(frame: PlanFrame): Fault[] {
+export function outages(frame: WindowFrame): Fault[] {
   const { random, nodes, begin, end, longest } = frame;
   const outageOf = random.weighted<(node: string) => Action>([
     [ifAllowed(frame, 'crash', 6), (target) => targeted({ do: 'crash', target })],
@@ -48,6 +47,6 @@ export function outages(frame: PlanFrame): Fault[] {
 }
 
 /** True if one of the families can make a node unavailable. */
-export function mayHaveOutages({ families }: PlanFrame['allowed']): boolean {
+export function mayHaveOutages({ families }: WindowFrame['allowed']): boolean {
   return (['crash', 'pause', 'partition', 'link'] as const).some((family) => families.includes(family));
 }

@@ -1,8 +1,11 @@
 import { familyOf } from '../../../../engine/faults/fault.js';
-import { historyCheckOf } from '../../../../harness/history/history-checks.js';
-import type { ScenarioRun } from '../../../../harness/index.js';
-import { beforeFinalReads } from '../../../../harness/description/final-reads.js';
-import { atFullLength, type SwarmPlan } from '../../../../harness/swarm/swarm-plan.js';
+import {
+  atFullLength,
+  beforeFinalReads,
+  historyCheckOf,
+  type ScenarioRun,
+  type SwarmPlan,
+} from '../../../../harness/search-entry.js';
 import type { Strategy } from '../strategy.js';
 
 export const endAtCrash: Strategy = {

@@ -1,5 +1,5 @@
 import type { WaitingMessage } from '../../../../engine/control/held-run.js';
-import type { PlanRandom } from '../../../../harness/swarm/plan-random.js';
+import type { PlanRandom } from '../../../../harness/search-entry.js';
 import type { Habits } from './habits.js';
 import type { Schedule } from './schedule.js';
 import { Stimuli } from './stimuli.js';

@@ -2,18 +2,21 @@ import { extended } from '../../../../base/objects.js';
 import type { Judgement } from '../../../../checkers/index.js';
 import { HeldRun, type WaitingMessage } from '../../../../engine/control/held-run.js';
 import type { HandAction, History, Micros, RecordedViolation } from '../../../../engine/index.js';
-import { checkedPart, type HistoryCheck } from '../../../../harness/history/history-check.js';
-import { historyCheckOf } from '../../../../harness/history/history-checks.js';
-import type { Watch } from '../../../../harness/check/watch.js';
-import type { RunOptions } from '../../../../harness/index.js';
-import { watched } from '../../../../harness/run/run.js';
+import {
+  areCheckedOnline,
+  checkedPart,
+  historyCheckOf,
+  missingInput,
+  watched,
+  whyHistoryUnchecked,
+  whyUnreadable,
+  type CheckCoverage,
+  type HistoryCheck,
+  type RunOptions,
+  type Watch,
+} from '../../../../harness/search-entry.js';
 import type { PlannedRun } from '../strategy.js';
 import type { Stage } from './stage.js';
-import type { CheckCoverage } from '../../../../harness/check/coverage.js';
-import { whyHistoryUnchecked } from '../../../../harness/check/undecided.js';
-import { areCheckedOnline } from '../../../../harness/check/properties/online-properties.js';
-import { missingInput } from '../../../../harness/check/properties/property-input.js';
-import { whyUnreadable } from '../../../../harness/check/properties/property-signature.js';
 
 /** A step of a schedule. It has no time and no message number, so it keeps its meaning when others are removed. */
 export type Step =

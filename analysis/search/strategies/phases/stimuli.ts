@@ -1,10 +1,10 @@
 import { groupBy } from '../../../../base/maps.js';
-import { filledIn, mentions, withChoices } from '../../../../engine/operations/template.js';
 import { uniqueBaseOf } from '../../../../engine/clients/unique-base.js';
 import type { WaitingMessage } from '../../../../engine/control/held-run.js';
 import { targeted } from '../../../../engine/faults/target-key.js';
 import type { HandAction, Micros, OperationSpec } from '../../../../engine/index.js';
-import type { PlanRandom } from '../../../../harness/swarm/plan-random.js';
+import { filledIn, mentions, withChoices } from '../../../../engine/operations/template.js';
+import type { PlanRandom } from '../../../../harness/search-entry.js';
 import type { Habits } from './habits.js';
 import type { Schedule } from './schedule.js';
 
@@ -77,7 +77,7 @@ export class Stimuli {
     const client = by === undefined ? `c${drawn + 1}` : random.pick(by);
     const index = Number(client.slice(1)) - 1;
     if (!idle.includes(index)) this.act({ do: 'give-up', client });
-    const chosen = withChoices(template, (count) => random.integer(0, count - 1));
+    const chosen = withChoices(template, (values) => random.pick(values));
     const args = filledIn(chosen, (variable) => {
       if (variable === '$unique') return ++this.uniques;
       return variable === '$node' ? random.pick(nodes.ids) : variable;

@@ -1,9 +1,8 @@
 import { familyOf } from '../../../../engine/faults/fault.js';
-import { selectorOf } from '../../../../engine/selectors/node-selector.js';
 import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Action, Fault, Micros, Trigger } from '../../../../engine/index.js';
-import type { Scenario } from '../../../../harness/index.js';
-import type { PlanRandom } from '../../../../harness/swarm/plan-random.js';
+import { selectorOf } from '../../../../engine/selectors/node-selector.js';
+import type { PlanRandom, Scenario } from '../../../../harness/search-entry.js';
 import type { Observation } from './observe.js';
 import type { Point } from './points.js';
 import { crashOf, type Tier } from './tiers.js';

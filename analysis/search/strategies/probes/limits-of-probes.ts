@@ -1,9 +1,9 @@
 import { formatDuration, type NotChecked } from '../../../../engine/index.js';
+import { editAdvice } from '../../../../harness/search-entry.js';
+import { horizonOf } from '../horizon.js';
 import type { SearchContext } from '../strategy.js';
 import { observe } from './observe.js';
 import { POINTS_MAX } from './points.js';
-import { horizonOf } from './aimed-plan.js';
-import { editAdvice } from '../../../../harness/wording/edit-advice.js';
 
 /** Returns the observed facts at which no strategy can aim. */
 export function limitsOfProbes(context: SearchContext): NotChecked[] {

@@ -1,8 +1,5 @@
 import { targeted } from '../../../../engine/faults/target-key.js';
-import { descriptionOf } from '../../../../harness/description/system-description.js';
-import { findDuties } from '../../../../harness/judge/duties.js';
-import { lacksService } from '../../../../harness/judge/profile.js';
-import { nodesOf } from '../../../../harness/schema/scenario.js';
+import { descriptionOf, findDuties, lacksService, nodesOf } from '../../../../harness/search-entry.js';
 import { askingRunningNodes } from '../additions/permanent-outage.js';
 import { planOf } from '../plan-of.js';
 import type { SearchContext } from '../strategy.js';

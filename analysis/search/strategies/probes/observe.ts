@@ -1,16 +1,14 @@
+import { preparationEnd } from '../../../../engine/clients/client-phase.js';
 import { patternOfFile } from '../../../../engine/faults/file-pattern.js';
 import type { Fault, HostServices, Micros, TraceEvent } from '../../../../engine/index.js';
 import { protocolOfNode } from '../../../../engine/layout/parts-of.js';
-import type { Scenario } from '../../../../harness/index.js';
-import { faultPeriodOf } from '../../../../harness/swarm/plan-frame.js';
-import { slowestRoundTrip } from '../../../../harness/swarm/time-scales.js';
+import { nodeKindOf } from '../../../../engine/protocol/node-kind.js';
+import { faultPeriodOf, slowestRoundTrip, type Scenario } from '../../../../harness/search-entry.js';
 import { planOf } from '../plan-of.js';
 import type { SearchContext } from '../strategy.js';
 import { pointsOf, type Point, type Probe, type Sighting } from './points.js';
-import { outagesOf, tiersOf, type Tier } from './tiers.js';
-import { preparationEnd } from '../../../../engine/clients/client-phase.js';
-import { nodeKindOf } from '../../../../engine/protocol/node-kind.js';
 import { ProbeCache } from './probe-cache.js';
+import { outagesOf, tiersOf, type Tier } from './tiers.js';
 
 /** The facts that probe runs have shown about the code under test. */
 export interface Observation {

@@ -1,5 +1,7 @@
 import { getOrInsert } from '../../../../base/maps.js';
 import type { Fault, Micros, Trigger } from '../../../../engine/index.js';
+import { protocolOfNode } from '../../../../engine/layout/parts-of.js';
+import { allowedInPart, type Scenario } from '../../../../harness/search-entry.js';
 import type { Tier } from './tiers.js';
 
 /** One kind of event at which a fault can be aimed, such as "a web server sends BEGIN to the database". */
@@ -60,4 +62,12 @@ export function pointsOf(probes: readonly Probe[], settled: Micros): Point[] {
 /** A short campaign reaches only the first points, so the everyday traffic between nodes comes first. */
 function rankOf({ isSteady, outage, node, peer }: Point): number {
   return (isSteady ? 0 : outage === undefined ? 4 : 2) + (node && peer ? 0 : 1);
+}
+
+/** True if the fault model lets the network duplicate the messages of a point. */
+export function mayBeDuplicated(scenario: Scenario, { node, peer, isOnConnection }: Point): boolean {
+  if (node === undefined || peer === undefined || isOnConnection) return false;
+  const protocol = protocolOfNode(scenario.protocol, node.nodes[0]!);
+  // Calls between parts are never duplicated.
+  return (node === peer || protocol === scenario.protocol) && allowedInPart(scenario, protocol).duplicates;
 }

@@ -1,5 +1,5 @@
 import { getOrInsert } from '../../../../base/maps.js';
-import type { Scenario } from '../../../../harness/index.js';
+import type { Scenario } from '../../../../harness/search-entry.js';
 import type { SearchContext, SeenViolation } from '../strategy.js';
 
 /** The part of a search's context that makes profiling runs. */

@@ -1,5 +1,5 @@
 import { getOrInsert } from '../../../../base/maps.js';
-import type { Profile, ProfileQuestion } from '../../../../harness/judge/profile.js';
+import type { Profile, ProfileQuestion } from '../../../../harness/search-entry.js';
 import { ProbeCache, type ProbeContext } from './probe-cache.js';
 
 const caches = new Map<ProfileQuestion<unknown>, ProbeCache<unknown, ProbeContext>>();

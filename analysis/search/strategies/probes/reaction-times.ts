@@ -1,14 +1,13 @@
 import type { Micros, TraceEvent } from '../../../../engine/index.js';
-import { faultPeriodOf } from '../../../../harness/swarm/plan-frame.js';
-import type { PlanRandom } from '../../../../harness/swarm/plan-random.js';
+import { faultPeriodOf, type PlanRandom } from '../../../../harness/search-entry.js';
+import { horizonOf, mayVaryLoad } from '../horizon.js';
 import { planOf } from '../plan-of.js';
-import { withoutRareRequests } from '../request-weights.js';
+import { withoutRareRequests } from '../recipes/request-weights.js';
+import { runsLibrary } from '../seeds-of.js';
 import type { SearchContext } from '../strategy.js';
-import { runsLibrary } from '../weight-for.js';
 import { distinctDelays, observe, VICTIMS_MAX } from './observe.js';
-import { horizonOf, mayVaryLoad } from './aimed-plan.js';
-import { outagesOf } from './tiers.js';
 import { ProbeCache } from './probe-cache.js';
+import { outagesOf } from './tiers.js';
 
 /** Later reactions to one outage are mostly consequences of the first. */
 const REACTIONS_MAX = 2;

@@ -1,11 +1,9 @@
+import { familyOf } from '../../../../engine/faults/fault.js';
 import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Action, FaultFamily, NodeSelector } from '../../../../engine/index.js';
-import { protocolOfNode, protocolsOf } from '../../../../engine/layout/parts-of.js';
+import { copiesOf, protocolOfNode, protocolsOf } from '../../../../engine/layout/parts-of.js';
 import { nodeKindOf } from '../../../../engine/protocol/node-kind.js';
-import { familyOf } from '../../../../engine/faults/fault.js';
-import { descriptionOf } from '../../../../harness/description/system-description.js';
-import type { Scenario } from '../../../../harness/schema/scenario.js';
-import { allowedInPart } from '../../../../harness/swarm/allowed-faults.js';
+import { allowedInPart, descriptionOf, FEW_NODES, type Scenario } from '../../../../harness/search-entry.js';
 
 /** Nodes that do the same job, such as `web1` and `web2`. A fault at one of them stands for a fault at any. */
 export interface Tier {
@@ -42,4 +40,15 @@ export function crashOf({ protocol }: Scenario, target: NodeSelector, scope: 'pr
     nodeKindOf(protocol).boot !== undefined &&
     protocolsOf(protocol).every((one) => nodeKindOf(one).crashScope === undefined);
   return targeted({ do: 'crash', target, ...(isFree && { scope }) });
+}
+
+/** Returns the sets of nodes that may have a leader, and may lose it. */
+export function clustersOf(scenario: Scenario): Tier[] {
+  if (scenario.swarm?.faultsMax !== undefined || scenario.groupSize !== undefined) return [];
+  const tiers = tiersOf(scenario);
+  const large = tiers.filter(({ nodes }) => nodes.length >= FEW_NODES);
+  // The members of a cluster may be a tier each, for example if each has its own main file.
+  const isUniform = large.length === 0 && copiesOf(scenario).length === 1 && tiers.length >= FEW_NODES;
+  const clusters = isUniform ? [{ ...tiers[0]!, nodes: tiers.flatMap(({ nodes }) => nodes) }] : large;
+  return clusters.filter(({ families }) => families.includes('crash') || families.includes('partition'));
 }

@@ -1,5 +1,5 @@
 import type { HistoryEvent } from '../../../../engine/index.js';
-import { ServiceLog } from '../../../../harness/liveness/service-log.js';
+import { ServiceLog } from '../../../../harness/search-entry.js';
 import { planOf } from '../plan-of.js';
 import type { SearchContext } from '../strategy.js';
 import { ProbeCache } from './probe-cache.js';

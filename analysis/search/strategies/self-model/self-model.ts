@@ -1,8 +1,6 @@
-import type { Repro } from '../../../diagnosis/repro/repro.js';
 import type { HostServices } from '../../../../engine/index.js';
-import type { Experiments } from '../../../../harness/check/check.js';
-import { experimentsOf } from '../../../../harness/check/checks.js';
-import type { Scenario } from '../../../../harness/index.js';
+import { experimentsOf, type Experiments, type Scenario } from '../../../../harness/search-entry.js';
+import type { Repro } from '../../../diagnosis/repro/repro.js';
 import type { Conclusion, SearchContext, Strategy } from '../strategy.js';
 
 /** All of a check's `experiments`. The harness may not import the search, so it declares only its own part. */

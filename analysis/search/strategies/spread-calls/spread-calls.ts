@@ -1,9 +1,7 @@
 import { partsOf } from '../../../../engine/layout/parts-of.js';
-import type { Scenario } from '../../../../harness/index.js';
+import { addsFaults, type Scenario, type SwarmPlan } from '../../../../harness/search-entry.js';
 import { fastClientLinks } from '../dense/focus.js';
-import type { SwarmPlan } from '../../../../harness/swarm/swarm-plan.js';
 import type { Strategy } from '../strategy.js';
-import { addsFaults } from '../../../../harness/swarm/adds-faults.js';
 
 export const spreadCalls: Strategy = {
   name: 'spread-calls',

@@ -1,12 +1,9 @@
 import { ATTEMPT_TIMEOUT } from '../../../../engine/clients/client-requests.js';
 import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Fault, Micros, NodeSelector, Trigger } from '../../../../engine/index.js';
-import { descriptionOf } from '../../../../harness/description/system-description.js';
-import { briefHoldMax } from '../../../../harness/judge/storage-trials.js';
-import { FEW_NODES } from '../../../../harness/swarm/plan-frame.js';
+import { briefHoldMax, descriptionOf, FEW_NODES, syncsItself } from '../../../../harness/search-entry.js';
+import type { Frame } from '../frame.js';
 import { crashOf } from '../probes/tiers.js';
-import type { StorageFrame } from './storage-frame.js';
-import { syncsItself } from '../../../../harness/swarm/allowed-faults.js';
 
 /** The choices that hold for all episodes of one run. */
 export interface EpisodeHabits {
@@ -40,7 +37,7 @@ const EPISODES_MAX = 16;
  * Returns a series of power failures and stalled disks. Most begin at an event such as a reply or a mark, and the power
  * then fails before the sync that was running has ended. Most bugs need a second failure after the first recovery.
  */
-export function diskEpisodes(frame: StorageFrame, habits: EpisodeHabits): Fault[] {
+export function diskEpisodes(frame: Frame, habits: EpisodeHabits): Fault[] {
   const { random, begin, end, roundTrip } = frame;
   const shortest = Math.max(6 * (habits.syncTime + roundTrip), (end - begin) / EPISODES_MAX);
   const usualLength = random.logUniform(shortest, Math.max(shortest, (end - begin) / 4));
@@ -61,7 +58,7 @@ export function diskEpisodes(frame: StorageFrame, habits: EpisodeHabits): Fault[
 }
 
 /** Returns an episode that waits throughout the period for a rare event, such as the truncation of a log. */
-export function ambush(frame: StorageFrame, habits: EpisodeHabits, event: Trigger): Fault[] {
+export function ambush(frame: Frame, habits: EpisodeHabits, event: Trigger): Fault[] {
   const { random, nodes, begin, end, timeout } = frame;
   const times = random.pick([1, 2, 4]);
   const episode = drawEpisode(frame, habits, { when: event }, timeout);
@@ -70,7 +67,7 @@ export function ambush(frame: StorageFrame, habits: EpisodeHabits, event: Trigge
 }
 
 /** @param pace the time between episodes, which a long downtime should not exceed */
-function drawEpisode(frame: StorageFrame, habits: EpisodeHabits, start: Onset['start'], pace: Micros): Fault[] {
+function drawEpisode(frame: Frame, habits: EpisodeHabits, start: Onset['start'], pace: Micros): Fault[] {
   const { random, roundTrip } = frame;
   const downtime = random.logUniform(roundTrip / 10, random.chance(0.8) ? 2 * roundTrip : pace / 2);
   const onset = drawOnset(frame, habits, start);
@@ -85,13 +82,13 @@ function lengthOf(episode: readonly Fault[]): Micros {
 }
 
 /** A stall outlasts the timeout of the system, or that after which a client sends its request again. */
-function drawStall({ scenario: { clients }, random, begin, end, timeout }: StorageFrame): Micros {
+function drawStall({ scenario: { clients }, random, begin, end, timeout }: Frame): Micros {
   const retryTime = clients?.retry === true ? (clients.attemptTimeout ?? ATTEMPT_TIMEOUT) : timeout;
   const outlasted = random.pick([timeout, retryTime, retryTime]);
   return Math.min(Math.ceil((end - begin) / 2), random.logUniform(1.05 * outlasted, 2 * outlasted));
 }
 
-function drawOnset({ random, nodes, timeout }: StorageFrame, habits: EpisodeHabits, start: Onset['start']): Onset {
+function drawOnset({ random, nodes, timeout }: Frame, habits: EpisodeHabits, start: Onset['start']): Onset {
   const one = start.when === undefined ? random.pick(nodes) : 'subject';
   const majority = random.sample(nodes, Math.floor(nodes.length / 2) + 1);
   const target = random.weighted<NodeSelector>([
@@ -104,7 +101,7 @@ function drawOnset({ random, nodes, timeout }: StorageFrame, habits: EpisodeHabi
   return { target, start, straggler: { target: random.pick([one, random.pick(nodes)]), downtime } };
 }
 
-function powerCut(frame: StorageFrame, { syncTime, gathers }: EpisodeHabits, onset: Onset, downtime: Micros): Fault[] {
+function powerCut(frame: Frame, { syncTime, gathers }: EpisodeHabits, onset: Onset, downtime: Micros): Fault[] {
   const { scenario, random } = frame;
   const isGathered = random.chance(gathers);
   const delay = isGathered
@@ -120,7 +117,7 @@ function powerCut(frame: StorageFrame, { syncTime, gathers }: EpisodeHabits, ons
  * The loss shows only after a restart, which must come before the node has written the same data again. After a brief hold,
  * the sync that fails has several writes, of which a node may repair only the last.
  */
-function failedSync(frame: StorageFrame, habits: EpisodeHabits, onset: Onset, downtime: Micros, pace: Micros): Fault[] {
+function failedSync(frame: Frame, habits: EpisodeHabits, onset: Onset, downtime: Micros, pace: Micros): Fault[] {
   const { scenario, random } = frame;
   const { syncTime, gathers } = habits;
   const delay = random.logUniform(4 * syncTime, Math.max(4 * syncTime, pace));
@@ -133,7 +130,7 @@ function failedSync(frame: StorageFrame, habits: EpisodeHabits, onset: Onset, do
   return [holdOf(onset, hold), { ...failure, after }, ...crashAfter(frame, onset, after + delay, downtime)];
 }
 
-function stalledDisk(frame: StorageFrame, _: EpisodeHabits, onset: Onset, downtime: Micros): Fault[] {
+function stalledDisk(frame: Frame, _: EpisodeHabits, onset: Onset, downtime: Micros): Fault[] {
   const stall = drawStall(frame);
   return [holdOf(onset, stall), ...(frame.random.chance(0.75) ? crashAfter(frame, onset, stall - 1, downtime) : [])];
 }
@@ -142,7 +139,7 @@ function holdOf({ target, start }: Onset, length: Micros): Fault {
   return { ...targeted({ do: 'hold-syncs', target }), ...start, for: length };
 }
 
-function crashAfter({ scenario }: StorageFrame, onset: Onset, after: Micros, downtime: Micros): Fault[] {
+function crashAfter({ scenario }: Frame, onset: Onset, after: Micros, downtime: Micros): Fault[] {
   if (!descriptionOf(scenario).faults.families.includes('crash')) return [];
   // The first crash of a node decides when it restarts.
   const outages = [...(onset.straggler ? [onset.straggler] : []), { target: onset.target, downtime }];

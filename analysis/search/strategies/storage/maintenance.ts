@@ -1,15 +1,10 @@
 import { definedFields } from '../../../../base/maps.js';
 import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Fault, Micros } from '../../../../engine/index.js';
-import { wipeableNodesOf } from '../../../../harness/description/assumptions.js';
-import { serversOf } from '../../../../harness/description/peers.js';
-import { descriptionOf } from '../../../../harness/description/system-description.js';
-import type { Scenario } from '../../../../harness/index.js';
-import { faultPeriodOf, trafficOf } from '../../../../harness/swarm/plan-frame.js';
-import { namedBy } from '../../../../harness/faults/named-by.js';
-import type { StorageFrame } from './storage-frame.js';
+import { descriptionOf, namedBy, serversOf, wipeableNodesOf, type Scenario } from '../../../../harness/search-entry.js';
+import type { Frame } from '../frame.js';
 
-type DrawFaults = (frame: StorageFrame) => Fault[];
+type DrawFaults = (frame: Frame) => Fault[];
 
 /** Returns a function for each kind of maintenance that the scenario asks for. */
 export function maintenanceOf(scenario: Scenario): DrawFaults[] {
@@ -18,7 +13,7 @@ export function maintenanceOf(scenario: Scenario): DrawFaults[] {
 }
 
 /** Wipes only one node, because a second one could lose the last copy before the first has been repaired. */
-function wipes(frame: StorageFrame): Fault[] {
+function wipes(frame: Frame): Fault[] {
   const { scenario, random, nodes, begin, end, timeout, roundTrip } = frame;
   const candidates = wipeableNodesOf(scenario).filter((node) => nodes.includes(node));
   if (candidates.length === 0) return [];
@@ -34,20 +29,17 @@ function wipes(frame: StorageFrame): Fault[] {
 }
 
 /** A node without its disk is most dangerous while the messages that rely on its old promises are still in flight. */
-function messagesAcross({ scenario, random, nodes, begin, end, timeout }: StorageFrame, at: Micros): Fault[] {
-  if (!descriptionOf(scenario).faults.families.includes('link') || scenario.swarm?.late === false) return [];
+function messagesAcross({ random, allowed, nodes, begin, end, timeout, delayMax }: Frame, at: Micros): Fault[] {
+  if (!allowed.families.includes('link') || delayMax === 0) return [];
   const from = Math.max(begin, at - random.logUniform(timeout / 8, timeout));
   const until = Math.min(end, at + random.integer(1, timeout));
-  const { limit } = faultPeriodOf(scenario);
-  // On a connection, a late message blocks all later ones.
-  const delayMax = Math.min(end - until, Math.ceil(trafficOf(scenario).isDatagram ? limit : limit / 4));
-  const delay = Math.min(delayMax, random.logUniform(timeout, 4 * timeout));
+  const delay = Math.min(end - until, delayMax, random.logUniform(timeout, 4 * timeout));
   const latency = { uniform: [Math.floor(delay / 2), delay] } as const;
   return [{ do: 'link', from: 'all', to: random.pick(nodes), rule: { latency }, at: from, for: until - from }];
 }
 
 /** Upgrades some or all of the nodes in a random order, one at a time, and then perhaps rolls some of them back. */
-function rollingUpgrade({ scenario, random, nodes, begin, end }: StorageFrame): Fault[] {
+function rollingUpgrade({ scenario, random, nodes, begin, end }: Frame): Fault[] {
   const { nodes: selector, rollback = 'unfinished', ...version } = scenario.swarm!.upgrade!;
   const selected = selector === undefined ? serversOf(scenario) : [...(namedBy(scenario, selector) ?? [])];
   const order = random.shuffled(selected.filter((node) => nodes.includes(node)));

@@ -1,13 +1,16 @@
-import type { StorageFault } from '../../../../engine/protocol/fault-model.js';
 import type { DiskConfig, Micros, Trigger } from '../../../../engine/index.js';
+import type { StorageFault } from '../../../../engine/protocol/fault-model.js';
 import { nodeKindOf } from '../../../../engine/protocol/node-kind.js';
-import { descriptionOf } from '../../../../harness/description/system-description.js';
-import type { Added, Scenario } from '../../../../harness/index.js';
-import { syncsItself } from '../../../../harness/swarm/allowed-faults.js';
-import { shortestWorkTime } from '../../../../harness/swarm/time-scales.js';
+import {
+  descriptionOf,
+  shortestWorkTime,
+  syncsItself,
+  type Added,
+  type Scenario,
+} from '../../../../harness/search-entry.js';
+import type { Frame } from '../frame.js';
 import type { Point } from '../probes/points.js';
 import { ambush, diskEpisodes } from './disk-episodes.js';
-import type { StorageFrame } from './storage-frame.js';
 
 /**
  * Draws the power failures and stalls of one run, and the disk on which they can lose, tear or reorder writes.
@@ -15,7 +18,7 @@ import type { StorageFrame } from './storage-frame.js';
  * @param trial an unclaimed fault that the run gets besides the required ones
  */
 export function storageFaults(
-  frame: StorageFrame,
+  frame: Frame,
   points: readonly Point[],
   trial?: StorageFault,
 ): Pick<Added, 'faults' | 'disk'> {
@@ -60,13 +63,13 @@ function distinct(events: readonly Trigger[]): Trigger[] {
 }
 
 /** As in a swarm, some runs aim all their episodes at one event. */
-function drawTriggers({ random }: StorageFrame, events: readonly Trigger[]): readonly Trigger[] {
+function drawTriggers({ random }: Frame, events: readonly Trigger[]): readonly Trigger[] {
   if (events.length === 0) return [];
   const replies = events.filter(({ sent }) => sent === 'reply:ok');
   return random.pick([events, [...replies, random.pick(events)], [random.pick(events)]]);
 }
 
-function drawDisk({ scenario, random }: StorageFrame, syncTime: Micros, trial: StorageFault | undefined): DiskConfig {
+function drawDisk({ scenario, random }: Frame, syncTime: Micros, trial: StorageFault | undefined): DiskConfig {
   const { stances } = descriptionOf(scenario);
   const probabilityOf = (fault: StorageFault): number =>
     fault === trial ? random.pick([0.5, 1]) : stances[fault] === 'required' ? random.pick([0, 0.5, 1]) : 0;

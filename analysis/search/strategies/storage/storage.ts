@@ -1,33 +1,33 @@
-import { DEFAULT_TIMEOUT } from '../../../../engine/clients/client-phase.js';
 import { targeted } from '../../../../engine/faults/target-key.js';
-import type { OpeningPhase } from '../../../../engine/index.js';
 import { FAILED_SYNC_MARK, RESTART_DELAY } from '../../../../engine/nodes/disk-syncs.js';
-import { serversOf } from '../../../../harness/description/peers.js';
-import { descriptionOf } from '../../../../harness/description/system-description.js';
-import type { Scenario, ScenarioRun } from '../../../../harness/index.js';
 import {
+  atFullLength,
   CRASH_EFFECTS,
+  descriptionOf,
   hasSafetyTrial,
   isOnTrial,
+  recoveryTimeOf,
+  serversOf,
+  syncsItself,
   withoutStorageFault,
+  type Scenario,
+  type ScenarioRun,
+  type SwarmPlan,
   type TrialFault,
-} from '../../../../harness/judge/storage-trials.js';
-import { nodesOf } from '../../../../harness/schema/scenario.js';
-import { syncsItself } from '../../../../harness/swarm/allowed-faults.js';
-import { faultPeriodOf, recoveryTimeOf } from '../../../../harness/swarm/plan-frame.js';
-import { PlanRandom } from '../../../../harness/swarm/plan-random.js';
-import { atFullLength, type SwarmPlan } from '../../../../harness/swarm/swarm-plan.js';
+} from '../../../../harness/search-entry.js';
+import type { ProfiledFrame } from '../profiled-frame.js';
 import { planOf } from '../plan-of.js';
-import { aimedPlan, horizonOf } from '../probes/aimed-plan.js';
-import { observe } from '../probes/observe.js';
-import { drawTimeout } from '../probes/reaction-times.js';
-import { mostlyReads } from '../request-weights.js';
-import { drawSmallEnvironment } from '../small-environment.js';
+import type { PlanProposal } from '../proposal.js';
+import { conditions } from '../recipes/additions.js';
+import { byReactions, fewerNodes, muchOfTheRun } from '../recipes/frames.js';
+import { LOADS } from '../recipes/loads.js';
+import { withRecovery } from '../recipes/proposals.js';
+import { follow, type Draft, type Recipe, type Schedule } from '../recipes/recipe.js';
+import { seedsOf } from '../seeds-of.js';
 import type { Proposals, SearchContext, Strategy } from '../strategy.js';
-import { weightFor } from '../weight-for.js';
+import { SEEDS_ON_REQUEST } from '../weights.js';
 import { maintenanceOf } from './maintenance.js';
 import { storageFaults } from './storage-faults.js';
-import type { StorageFrame } from './storage-frame.js';
 
 /** One turn in this many fails syncs. The number shares no factor with that of the other trials, so each keeps its turns. */
 const TURNS_PER_FAILED_SYNC = 5;
@@ -39,15 +39,15 @@ const TURNS_PER_FAILED_SYNC = 5;
 export const storage: Strategy = {
   name: 'storage',
   weight(scenario) {
-    if (hasStorageFaults(scenario) || failsSyncs(scenario))
-      return weightFor(scenario, { handlers: 12, programs: 2, peers: 2, cluster: 10 });
-    return maintenanceOf(scenario).length > 0 ? 3 : 0;
+    if (hasStorageFaults(scenario) || failsSyncs(scenario)) return seedsOf('storage', scenario);
+    return maintenanceOf(scenario).length > 0 ? SEEDS_ON_REQUEST.storage : 0;
   },
   *propose(context) {
     const trial = trialOf(context);
-    const plan = storagePlan(context, trial);
-    if (plan === null) return;
-    const { run } = yield { plan };
+    const proposal = storageProposal(context, trial);
+    if (proposal === null) return;
+    const { plan } = proposal;
+    const { run } = yield proposal;
     if (trial && run.trial && isOnTrial(trial, context.scenario, plan))
       yield* milderPlans(context.scenario, trial, plan);
   },
@@ -77,54 +77,38 @@ function trialOf({ scenario, turn }: SearchContext): TrialFault | undefined {
  *
  * @param trial an unclaimed fault that the plan gets besides the required ones
  */
-export function storagePlan(context: SearchContext, trial: TrialFault | undefined): SwarmPlan | null {
-  const { scenario, seed } = context;
-  const random = new PlanRandom(`storage ${seed}`);
-  const environment = drawSmallEnvironment(context, seed, random);
-  const frame = drawFrame(context, random, nodesOf(scenario).slice(0, environment.nodes));
+export function storageProposal(context: SearchContext, trial: TrialFault | undefined): PlanProposal | null {
+  const recipe: Recipe = {
+    frame: [fewerNodes, byReactions, muchOfTheRun],
+    schedule: (frame) => storageSchedule(frame, trial),
+    load: LOADS.busy,
+    additions: [conditions],
+    ending: withFixedEndInTrials,
+  };
+  return follow(recipe, context, `storage ${context.seed}`);
+}
+
+function storageSchedule(frame: ProfiledFrame, trial: TrialFault | undefined): Schedule | null {
+  const { scenario, random, seen } = frame;
   const servers = frame.nodes.filter((node) => serversOf(scenario).includes(node));
   const hasEpisodes = (hasStorageFaults(scenario) || trial !== undefined) && servers.length > 0;
   const { faults: episodes = [], ...settings } = hasEpisodes
-    ? storageFaults({ ...frame, nodes: servers }, observe(context).points, trial)
+    ? storageFaults({ ...frame, nodes: servers }, seen.points, trial)
     : {};
   const kinds = maintenanceOf(scenario);
   const maintenance = kinds.length > 0 && (!hasEpisodes || random.chance(0.4)) ? random.pick(kinds)(frame) : [];
   const faults = [...episodes, ...maintenance];
-  if (faults.length === 0) return null;
-  const plan = aimedPlan(context, faults, frame.end, drawLoad(frame), { ...environment, ...settings });
-  return hasSafetyTrial(scenario, plan) ? withFixedEnd(scenario, plan) : plan;
-}
-
-function drawFrame(context: SearchContext, random: PlanRandom, nodes: readonly string[]): StorageFrame {
-  const { scenario } = context;
-  const { begin, roundTrip } = observe(context);
-  const { limit, last } = faultPeriodOf(scenario);
-  const timeout = Math.max(4 * roundTrip, drawTimeout(context, random, limit));
-  const length = Math.max(random.logUniform((last - begin) / 3, last - begin), 6 * timeout);
-  const end = Math.max(begin + 1, Math.min(horizonOf(scenario), begin + length));
-  return { scenario, random, nodes, begin, end, timeout, roundTrip };
-}
-
-/** Batches and logs fill only under a high load, but a lost write shows only if a read comes before the next write. */
-function drawLoad({ scenario, random, timeout, roundTrip }: StorageFrame): Omit<OpeningPhase, 'until'> {
-  const { timeout: usualTimeout = DEFAULT_TIMEOUT, retry = false } = scenario.clients ?? {};
-  const weights = random.chance(0.5) ? mostlyReads(scenario) : undefined;
-  // A client that does not retry would wait for a crashed node through several episodes.
-  const patience = Math.min(usualTimeout, Math.max(8 * roundTrip, timeout / 2));
-  return {
-    think: { exponential: { mean: random.logUniform(roundTrip, Math.max(2 * roundTrip, timeout / 4)) } },
-    ...(!retry && random.chance(0.7) && { timeout: Math.ceil(patience) }),
-    ...(random.chance(0.3) && { extraClients: 3 }),
-    ...(weights && { weights }),
-  };
+  return faults.length === 0 ? null : { faults, settings };
 }
 
 /** A warning's repro is the failed run itself, and a repro cannot end as soon as the system has recovered. */
-function withFixedEnd(scenario: Scenario, plan: SwarmPlan): SwarmPlan {
+function withFixedEndInTrials(draft: Draft): PlanProposal {
+  const { scenario } = draft.frame;
+  const { plan } = withRecovery(draft);
   const { endOnRecoveryFrom, added } = plan;
-  if (endOnRecoveryFrom === undefined) return plan;
+  if (endOnRecoveryFrom === undefined || !hasSafetyTrial(scenario, plan)) return { plan };
   const until = Math.min(added.until ?? scenario.until, endOnRecoveryFrom + recoveryTimeOf(scenario));
-  return { ...atFullLength(plan), added: { ...added, until } };
+  return { plan: { ...atFullLength(plan), added: { ...added, until } } };
 }
 
 /**

@@ -1,23 +1,27 @@
-import { twinName } from '../../../../engine/layout/twin-names.js';
 import { isEndless } from '../../../../engine/faults/fault.js';
-import { selectorOf } from '../../../../engine/selectors/node-selector.js';
 import { targetOf, targeted } from '../../../../engine/faults/target-key.js';
 import { UsageError, type Fault, type Micros, type NotChecked } from '../../../../engine/index.js';
 import { protocolOfNode } from '../../../../engine/layout/parts-of.js';
-import type { Scenario } from '../../../../harness/index.js';
-import { clientsOf } from '../../../../harness/run/run.js';
-import { editAdvice } from '../../../../harness/wording/edit-advice.js';
-import { nodesOf } from '../../../../harness/schema/scenario.js';
-import { allowedInPart } from '../../../../harness/swarm/allowed-faults.js';
-import { byzantineLimits, type ByzantineLimit } from '../../../../harness/swarm/byzantine-limits.js';
+import { twinName } from '../../../../engine/layout/twin-names.js';
+import { selectorOf } from '../../../../engine/selectors/node-selector.js';
+import {
+  allowedInPart,
+  byzantineLimits,
+  clientsOf,
+  editAdvice,
+  faultPeriodOf,
+  namedBy,
+  nodesOf,
+  PlanRandom,
+  slowestRoundTrip,
+  withEnvironment,
+  type ByzantineLimit,
+  type Scenario,
+  type SwarmPlan,
+} from '../../../../harness/search-entry.js';
 import { densePlan } from '../dense/dense-plan.js';
-import { faultPeriodOf } from '../../../../harness/swarm/plan-frame.js';
-import { PlanRandom } from '../../../../harness/swarm/plan-random.js';
-import { withEnvironment } from '../../../../harness/swarm/swarm-environment.js';
-import type { SwarmPlan } from '../../../../harness/swarm/swarm-plan.js';
-import { namedBy } from '../../../../harness/faults/named-by.js';
-import { slowestRoundTrip } from '../../../../harness/swarm/time-scales.js';
 import { planOf } from '../plan-of.js';
+import { seedsOf } from '../seeds-of.js';
 import type { Strategy } from '../strategy.js';
 
 const ROUNDS_MAX = 10;
@@ -34,7 +38,7 @@ const SAME_INPUTS = 'there are no requests, and each twin has the options of its
 export const twins = {
   name: 'twins',
   plan: twinsPlan,
-  weight: (scenario) => (clustersOf(scenario).length > 0 ? 15 : 0),
+  weight: (scenario) => (clustersOf(scenario).length > 0 ? seedsOf('twins', scenario) : 0),
   *propose({ scenario, seed }) {
     yield { plan: twinsPlan(scenario, seed) };
   },

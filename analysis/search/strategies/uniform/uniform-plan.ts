@@ -1,3 +1,5 @@
+import { familyOf } from '../../../../engine/faults/fault.js';
+import { DISK_FAULTS } from '../../../../engine/faults/kinds/disk.js';
 import { targeted } from '../../../../engine/faults/target-key.js';
 import type {
   DiskConfig,
@@ -8,16 +10,16 @@ import type {
   PartitionShape,
   NodeSelector,
 } from '../../../../engine/index.js';
-import { familyOf } from '../../../../engine/faults/fault.js';
-import { DISK_FAULTS } from '../../../../engine/faults/kinds/disk.js';
 import { US_PER_MS } from '../../../../engine/time.js';
-import { addedBy } from '../../../../harness/check/added.js';
-import { SeededDraws } from '../../../../harness/swarm/seeded-draws.js';
+import {
+  addedBy,
+  allowedFaults,
+  drawEnvironment,
+  SeededDraws,
+  type Scenario,
+  type SwarmPlan,
+} from '../../../../harness/search-entry.js';
 import { optionalAdditions } from '../additions/optional-additions.js';
-import { drawEnvironment } from '../../../../harness/swarm/swarm-environment.js';
-import type { Scenario } from '../../../../harness/schema/scenario.js';
-import type { SwarmPlan } from '../../../../harness/swarm/swarm-plan.js';
-import { allowedFaults } from '../../../../harness/swarm/allowed-faults.js';
 
 const FAULTS_MAX = 12;
 /**

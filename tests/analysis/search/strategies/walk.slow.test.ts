@@ -6,7 +6,7 @@ import { defineScenario, withSettings } from '../../../../harness/index.js';
 import { withConditions } from '../../../../analysis/search/strategies/additions/conditions.js';
 import { fuzzSeed } from '../../../../analysis/search/index.js';
 import { strategyOf } from '../../../../analysis/search/strategies/portfolio.js';
-import { mostlyReads, withoutRareRequests } from '../../../../analysis/search/strategies/request-weights.js';
+import { mostlyReads, withoutRareRequests } from '../../../../analysis/search/strategies/recipes/request-weights.js';
 import { scenarioOf } from '../../../programs/programs.js';
 
 const seeds = (count: number): string[] => Array.from({ length: count }, (_, i) => `${i + 1}`);
@@ -55,6 +55,12 @@ function plansOf(scenario, count: number) {
   return plans;
 }
 
+/** Returns a request's weight in each plan without a random mix, which would weigh both requests. */
+function singleWeights(plans, request: string) {
+  const weights = plans.map(({ clients }) => clients?.opening?.weights ?? {});
+  return weights.filter((some) => Object.keys(some).length < 2).map((some) => some[request]);
+}
+
 describe('the walk', () => {
   it('gives an ordinary repro, which a corrected protocol passes with all checks', () => {
     const scenario = detector({ strategies: 'walk' });
@@ -92,13 +98,13 @@ describe('the walk', () => {
     const scenario = detector({ strategies: 'walk' });
     const operations = [{ request: 'read', weight: 9 }, { request: 'resign' }];
     const plans = plansOf({ ...scenario, check, clients: { ...scenario.clients, operations } }, 6);
-    expect(new Set(plans.map(({ clients }) => clients?.opening?.weights?.resign))).toEqual(new Set([0, 18, undefined]));
+    expect(new Set(singleWeights(plans, 'resign'))).toEqual(new Set([0, 18, undefined]));
   });
 
   it('mostly reads in some walks', () => {
     const scenario = detector({ strategies: 'walk' });
     const clients = { ...scenario.clients, operations: [{ request: 'read' }, { request: 'resign', weight: 2 }] };
-    const weights = plansOf({ ...scenario, clients }, 6).map((plan) => plan.clients?.opening?.weights?.read);
+    const weights = singleWeights(plansOf({ ...scenario, clients }, 6), 'read');
     expect(new Set(weights)).toEqual(new Set([6, undefined]));
   });
 

@@ -3,8 +3,7 @@
 import { formatPlain } from '../../../../../engine/content/format-plain.js';
 import { isWipe } from '../../../../../engine/faults/fault.js';
 import { formatDuration } from '../../../../../engine/index.js';
-import type { Scenario } from '../../../../../harness/schema/scenario.js';
-import { allowedFaults } from '../../../../../harness/swarm/allowed-faults.js';
+import { allowedFaults, type Scenario } from '../../../../../harness/search-entry.js';
 import { declarationsOf } from '../field-rules.js';
 import type { ExploredModel } from '../model.js';
 import type { Reached } from './reached.js';

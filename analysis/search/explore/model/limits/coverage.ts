@@ -1,14 +1,16 @@
-import { unknownOptionNodes } from '../../../../../harness/check/option-nodes.js';
-import { openToDos } from '../../../../../harness/check/to-do.js';
-import { disabledBug } from '../../../../../harness/check/disabled-bug.js';
 import { compareText } from '../../../../../checkers/values.js';
 import type { NotChecked } from '../../../../../engine/index.js';
-import { DEADLOCK } from '../../../../../harness/check/explored-run.js';
-import type { Scenario } from '../../../../../harness/schema/scenario.js';
-import { assumptionsOf, caveatsOf, goalsIn, needsClock, obstaclesOf } from './caveats.js';
-import { timedPropertiesOf } from './timing-checks.js';
+import {
+  DEADLOCK,
+  disabledBug,
+  openToDos,
+  unknownOptionNodes,
+  type Scenario,
+} from '../../../../../harness/search-entry.js';
 import type { ExploredModel } from '../model.js';
+import { assumptionsOf, caveatsOf, goalsIn, needsClock, obstaclesOf } from './caveats.js';
 import type { Reached, Unreached } from './reached.js';
+import { timedPropertiesOf } from './timing-checks.js';
 
 /** The properties that a search has checked so far, and its assumptions. */
 export interface ModelCoverage {

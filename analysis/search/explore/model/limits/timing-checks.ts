@@ -1,7 +1,4 @@
-import { isAboutService } from '../../../../../harness/check/liveness.js';
-import type { Property } from '../../../../../harness/schema/property-schema.js';
-import type { Scenario } from '../../../../../harness/schema/scenario.js';
-import { warningKindOf } from '../../../../../harness/wording/warning.js';
+import { isAboutService, warningKindOf, type Property, type Scenario } from '../../../../../harness/search-entry.js';
 
 const TIMED_KINDS: readonly Property['property'][] = ['eventually', 'eventuallyAlways', 'leadsTo', 'short elections'];
 

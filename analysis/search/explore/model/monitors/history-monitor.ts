@@ -1,14 +1,13 @@
+import { HistoryView } from '../../../../../checkers/history/history-view.js';
 import { completed, invoked, type Operation } from '../../../../../checkers/history/operation.js';
 import type { AnyModel } from '../../../../../checkers/index.js';
-import { HistoryView } from '../../../../../checkers/history/history-view.js';
-import { watchingFields } from '../../../../../checkers/models/own-steps.js';
 import { assertKnownOperations, describe } from '../../../../../checkers/models/model.js';
+import { watchingFields } from '../../../../../checkers/models/own-steps.js';
 import { canonical } from '../../../../../checkers/values.js';
 import type { HistoryEvent } from '../../../../../engine/index.js';
-import { historyCheckOf } from '../../../../../harness/history/history-checks.js';
-import type { Scenario } from '../../../../../harness/schema/scenario.js';
-import type { ModelViolation } from './violation.js';
+import { historyCheckOf, type Scenario } from '../../../../../harness/search-entry.js';
 import { afterCompletion, afterInvocation, emptyHistory, type Linearizations } from './linearizations.js';
+import type { ModelViolation } from './violation.js';
 
 /** The possible linearizations of each object, by key. */
 export type Histories = Readonly<Record<string, Linearizations>>;

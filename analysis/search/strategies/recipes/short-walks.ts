@@ -1,0 +1,92 @@
+import type { NotChecked } from '../../../../engine/index.js';
+import { nodeKindOf } from '../../../../engine/protocol/node-kind.js';
+import {
+  descriptionOf,
+  FEW_NODES,
+  LASTING_PARTITIONS,
+  lostDutyNotice,
+  needsFullRuns,
+  nodesOf,
+  optional,
+  type CheckCoverage,
+  type Scenario,
+} from '../../../../harness/search-entry.js';
+import { NO_OUTAGES, untriedOutages } from '../../fuzz/omitted-search.js';
+import { afterOwnTimeline } from '../plan-of.js';
+import { limitsOfProbes } from '../probes/limits-of-probes.js';
+import { neededNodes } from '../probes/needed-nodes.js';
+import { seedsOf } from '../seeds-of.js';
+import type { SearchContext, Strategy } from '../strategy.js';
+import { SEEDS_ON_REQUEST } from '../weights.js';
+import { endingCheck } from './endings.js';
+import { forSafety, toTheEnd } from './proposals.js';
+import { follow, type Recipe } from './recipe.js';
+import { RECIPES } from './recipes.js';
+
+export const walk = walks('walk', RECIPES.longWalk, RECIPES.walk);
+export const calm = walks('calm', RECIPES.race, RECIPES.calm);
+
+/** Returns a strategy whose seeds have two runs, which together cost about as much as one run of full length. */
+function walks(name: 'walk' | 'calm', first: Recipe, last: Recipe): Strategy {
+  return {
+    name,
+    weight(scenario) {
+      if (descriptionOf(scenario).whyNoWalk !== null) return 0;
+      return name === 'walk' && scenario.membership !== undefined ? SEEDS_ON_REQUEST.walk : seedsOf(name, scenario);
+    },
+    *propose(context) {
+      const { scenario, seed } = context;
+      if (descriptionOf(scenario).whyNoWalk !== null) return;
+      // Many bugs in changes of membership are stalls, which only an ending shows.
+      const changesMembers = name === 'walk' && scenario.membership !== undefined;
+      const opening = changesMembers ? withSuitableEnding(scenario, last) : first;
+      if (affordsTwoRuns(scenario)) yield follow(opening, context, `${name} 0 of ${seed}`)!;
+      yield follow(withFinalChecks(scenario, last), context, `${name} 1 of ${seed}`)!;
+    },
+    limits: (context) => [...limitsOfProbes(context), ...sparedNodes(context)],
+  };
+}
+
+/** Without a workload or final checks, nothing could show a recovery. */
+function withSuitableEnding(scenario: Scenario, recipe: Recipe): Recipe {
+  return descriptionOf(scenario).hasEndings ? recipe : { ...recipe, ending: forSafety };
+}
+
+/** Final checks need one full run of each seed. Without requests, every ending gives them that. */
+function withFinalChecks(scenario: Scenario, recipe: Recipe): Recipe {
+  const { hasEndings, hasWorkload } = descriptionOf(scenario);
+  const needsFullRun = needsFullRuns(scenario) && (hasWorkload || !hasEndings);
+  return needsFullRun ? { ...recipe, ending: toTheEnd } : withSuitableEnding(scenario, recipe);
+}
+
+/** A walk that cannot end early is a whole run, so its seed gets no second one. */
+function affordsTwoRuns(scenario: Scenario): boolean {
+  const { hasEndings, hasWorkload } = descriptionOf(scenario);
+  const isWholeRun = (hasEndings && !hasWorkload) || afterOwnTimeline(scenario, 0) > scenario.until / 2;
+  return !isWholeRun && nodeKindOf(scenario.protocol).isCostly !== true;
+}
+
+const REFUSING_NODE = optional('refusals by a single node', 'a kind or a key counts as served if any node serves it');
+
+/** Lists the stalls that a scenario's endings cannot show. An ending that it asks for is unchecked until a walk has it. */
+export function endingsCoverage(scenario: Scenario): CheckCoverage[] {
+  const { swarm, progress } = scenario;
+  const { whyNoWalk, hasEndings } = descriptionOf(scenario);
+  const asked = swarm?.endings ?? [];
+  const untried = asked.map((ending) => optional(endingCheck(ending), 'no walk had it; see the page "Liveness"'));
+  const omitted = LASTING_PARTITIONS.filter((ending) => !asked.includes(ending));
+  const couldHaveThem = progress !== undefined && nodesOf(scenario).length >= FEW_NODES && hasEndings;
+  if (!couldHaveThem || whyNoWalk !== null) return untried;
+  const partitions = optional('lasting partitions', `swarm.endings does not list ${omitted.join(' or ')}`);
+  return [...untried, ...(omitted.length > 0 ? [partitions] : []), REFUSING_NODE];
+}
+
+function sparedNodes(context: SearchContext): NotChecked[] {
+  const needed = descriptionOf(context.scenario).hasEndings ? neededNodes(context) : [];
+  if (needed.length === 0) return [];
+  // Other strategies may take such a node away, and the judge then gives the same line.
+  if (descriptionOf(context.scenario).mayHaveDuties)
+    return needed.map((node) => lostDutyNotice(context.scenario, [node]));
+  const reason = untriedOutages(context.scenario, needed, 'because no other node took over in a profiling run');
+  return [{ check: NO_OUTAGES, reason }];
+}

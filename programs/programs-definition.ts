@@ -64,8 +64,8 @@ export interface ProgramsDefinition<State extends object = Record<string, Plain>
    */
   readonly library?: boolean;
   /**
-   * The ready-made checks of exposed roles, votes and applied commands. `strict` selects all. So does true, but `term` and
-   * `vote` then only warn, as they do in a list that has `election` without them.
+   * The ready-made checks of exposed roles, votes and applied commands. `strict` selects all. So does true, but a run
+   * then continues after it has violated `term` or `vote`, as it does with a list that has `election` without them.
    */
   readonly consensus?: boolean | 'strict' | readonly ConsensusCheck[];
   /** Checks that, in the end, exactly one node leads, and all running nodes name it, by a hook, `logs` or `status`. */

@@ -95,14 +95,13 @@ describe('docs/concepts.md', () => {
   it.each(lines)('%s', { timeout: 300_000 }, itRuns);
 });
 
-describe.each(['failures', 'systems', 'overload', 'pipelines', 'exploring'].map((name) => `docs/guides/${name}.md`))(
-  '%s',
-  (guide) => {
-    const fences = fencesOf(guide, readFileSync(root + guide, 'utf8'));
-    writeFilesOf(fences, place);
-    for (const fence of fences) itMatchesShownOutput(fence, place);
-  },
-);
+describe.each(
+  ['guides/failures', 'reference/systems', 'reference/load', 'reference/exploration'].map((name) => `docs/${name}.md`),
+)('%s', (guide) => {
+  const fences = fencesOf(guide, readFileSync(root + guide, 'utf8'));
+  writeFilesOf(fences, place);
+  for (const fence of fences) itMatchesShownOutput(fence, place);
+});
 
 describe('docs/reference/scenarios.md', () => {
   const fences = fencesOf('docs/reference/scenarios.md', readFileSync(`${root}docs/reference/scenarios.md`, 'utf8'));

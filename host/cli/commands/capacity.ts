@@ -44,7 +44,7 @@ export function addCapacity(program: Command, context: CommandContext, done: (co
     .command('capacity')
     .summary('find the load at which a system no longer recovers')
     .description(
-      'Varies clients.rate to find, to within 5 %, the lowest load at which a scenario does not recover from its faults and spikes, and the lowest at which it fails without them. Exits with status 3 if a configuration recovers at every load that was tried, or at none. See docs/guides/overload.md.',
+      'Varies clients.rate to find, to within 5 %, the lowest load at which a scenario does not recover from its faults and spikes, and the lowest at which it fails without them. Exits with status 3 if a configuration recovers at every load that was tried, or at none. See docs/reference/load.md.',
     )
     .argument('<scenario...>', SCENARIO_HELP)
     .optionsGroup(COMMON_OPTIONS)

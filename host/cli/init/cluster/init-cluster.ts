@@ -28,7 +28,7 @@ const START_TIME = { short: '3s', long: '60s' };
 const PERIODS_PER_RUN = 3;
 const WITH_NODE_FLAG = 'best with one --node "NAME=value COMMAND ARGS" for each node, so that init learns the rest';
 const INPUT_ADVICE =
-  'nobody types into a simulated process; see "Programs that wait for input" in docs/reference/clusters.md';
+  'nobody types into a simulated process; see "Programs that wait for input" in docs/guides/clusters.md';
 const PEERS_MIN = 3;
 const UNKNOWN_ELECTION: Election = { rules: undefined, settleSeconds: 5 };
 /** The obstacles of a single server that do not apply: a node may use only UDP, and its peers may start later. */

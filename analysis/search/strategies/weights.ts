@@ -12,12 +12,12 @@ export type SystemKind = 'cluster' | 'library' | 'handlers' | 'programs' | 'peer
 
 /** The number of seeds that a strategy gets in each round of the default portfolio, if it applies to the scenario. */
 export const SEEDS = {
-  dense: { cluster: 2, library: 4, handlers: 6, programs: 3, peers: 6 },
+  dense: { cluster: 3, library: 4, handlers: 6, programs: 3, peers: 6 },
   walk: { cluster: 12, library: 14, handlers: 3, programs: 0, peers: 0 },
   calm: { cluster: 6, library: 3, handlers: 0, programs: 0, peers: 0 },
   phases: { cluster: 7, library: 5, handlers: 6, programs: 0, peers: 0 },
   chaos: { cluster: 1, library: 1, handlers: 1, programs: 1, peers: 3 },
-  pressure: { cluster: 1, library: 4, handlers: 8, programs: 0, peers: 0 },
+  pressure: { cluster: 2, library: 4, handlers: 8, programs: 0, peers: 0 },
   overtake: { cluster: 1, library: 2, handlers: 4, programs: 1, peers: 8 },
   sweep: { cluster: 0, library: 1, handlers: 1, programs: 3, peers: 2 },
   outlast: { cluster: 0, library: 1, handlers: 1, programs: 3, peers: 1 },
@@ -45,7 +45,7 @@ export type MoveUser = 'dense' | 'walk' | 'calm' | 'race' | 'chaos' | 'pressureA
 export const MOVE_WEIGHTS: Readonly<Record<MoveName, Partial<Record<MoveUser, number>>>> = {
   reboot: { dense: 3, walk: 3.5, calm: 3, pressureAtEvents: 3 },
   'reboot-apart': { dense: 2, walk: 1, pressureAtEvents: 2 },
-  stragglers: { dense: 2.5, walk: 3, calm: 1, pressureAtEvents: 2.5 },
+  stragglers: { dense: 2.5, walk: 3, calm: 1, pressureAtEvents: 1 },
   crash: { dense: 1.5, walk: 1.5, calm: 1, chaos: 1.3, pressureAtEvents: 0.7 },
   partition: { dense: 3 },
   link: { dense: 2 },

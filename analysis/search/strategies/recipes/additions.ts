@@ -1,6 +1,6 @@
 // The additions have random streams of their own, so a scenario that asks for one keeps the rest of its plans.
 import type { Fault } from '../../../../engine/index.js';
-import { clientsOf, descriptionOf, PlanRandom, SeededDraws } from '../../../../harness/search-entry.js';
+import { clientsOf, descriptionOf, PlanRandom, SeededDraws, syncsItself } from '../../../../harness/search-entry.js';
 import { administratorRequests } from '../additions/administrators.js';
 import { withConditions } from '../additions/conditions.js';
 import { powerCuts, tearingDisk } from '../additions/power-cuts.js';
@@ -16,6 +16,10 @@ export const conditions: Addition = ({ scenario, key, end }, added) => withCondi
 
 /** Adds the conditions that matter only in a crash: late syncs, and clocks that restart at zero. */
 export const settingsOnly: Addition = ({ scenario, key }, added) => withConditions(scenario, key, added);
+
+/** If the engine holds each message until its writes are safe, late syncs change only the timing, at half again the cost. */
+export const withoutLateSyncs: Addition = ({ scenario }, added) =>
+  syncsItself(scenario) ? added : { disk: {}, ...added };
 
 /** Adds the scenario's `requests` and `powerCutsAfter`. `swarm.late` needs nothing, because moves make messages late. */
 export const askedFor: Addition = ({ scenario, key, begin, end }, added) => {

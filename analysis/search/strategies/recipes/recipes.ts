@@ -11,7 +11,7 @@ import { pressure } from '../schedules/pressure.js';
 import { repeat } from '../schedules/repeat.js';
 import { sweep } from '../schedules/sweep.js';
 import { flawedLinks } from '../schedules/throughout.js';
-import { askedFor, conditions, settingsOnly, storageEpisodes } from './additions.js';
+import { askedFor, conditions, settingsOnly, storageEpisodes, withoutLateSyncs } from './additions.js';
 import { byAnyTimer, byLongestTimer, byReactions, fewerNodes, lasting, oneCluster, slowNetwork } from './frames.js';
 import { LOADS } from './loads.js';
 import { forSafety, withItsEnding, withRecovery } from './proposals.js';
@@ -88,7 +88,12 @@ const WALK: Recipe = {
 export const RECIPES = {
   walk: WALK,
   /** An ending costs as much as fifteen timeouts of faults, and most bugs of safety need several rounds of them. */
-  longWalk: { ...WALK, frame: [fewerNodes, byReactions, slowNetwork, lasting(14, 26)], ending: forSafety },
+  longWalk: {
+    ...WALK,
+    frame: [fewerNodes, byReactions, slowNetwork, lasting(14, 26)],
+    additions: [askedFor, storageEpisodes, withoutLateSyncs, conditions],
+    ending: forSafety,
+  },
   /** One kind of move, on a healthy network. */
   calm: {
     frame: [fewerNodes, byReactions, lasting(10, 22)],

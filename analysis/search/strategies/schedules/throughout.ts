@@ -12,7 +12,8 @@ const FLAWLESS = 0.15;
 export function throughout(frame: Frame, move: Move, links: Pick<Site, 'target' | 'peer' | 'types'>): Fault[] {
   const { nodes, begin, end, timeout } = frame;
   const pattern = move.draw({ ...links, node: nodes[0]!, downtime: 0 }, frame);
-  const parts = pattern(Math.max(1, end - begin - 2 * timeout));
+  const isLate = pattern(1).some(({ action }) => action.do === 'link' && action.rule.latency !== undefined);
+  const parts = pattern(Math.max(1, end - begin - (isLate ? 2 * timeout : 0)));
   return parts.map((part) => ({ ...faultOfPart(part), at: begin + part.offset }));
 }
 

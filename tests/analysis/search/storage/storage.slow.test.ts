@@ -185,8 +185,9 @@ describe('maintenance in a cluster', () => {
     const scenario = cluster(swarm);
     const [draw] = maintenanceOf(scenario);
     const times = { begin: ms(10), end: ms(900), timeout: ms(100), roundTrip: ms(4) };
+    const links = { allowed: { families: ['crash', 'link'] }, delayMax: ms(600) };
     const property = fc.property(fc.nat(), (seed) => {
-      const faults = draw({ scenario, random: new PlanRandom(String(seed)), nodes: NODES, ...times });
+      const faults = draw({ scenario, random: new PlanRandom(String(seed)), nodes: NODES, ...links, ...times });
       expect(faults.filter(({ at, for: lasts = 0 }) => at < times.begin || at + lasts > times.end)).toEqual([]);
       expectation(faults);
     });

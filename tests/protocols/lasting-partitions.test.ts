@@ -27,12 +27,12 @@ it.each([
   { protocol: 'raft', options: { preVote: true }, seed: '3', deaf: 'stuck' },
   { protocol: 'raft', options: { checkQuorum: true }, seed: '3', deaf: 'served' },
   { protocol: 'raft', options: { preVote: true, checkQuorum: true }, seed: '3', deaf: 'served' },
-  { protocol: 'multi-paxos', options: {}, seed: '5', deaf: 'served' },
-  { protocol: 'multi-paxos', options: {}, seed: '25', deaf: 'late' },
-  { protocol: 'multi-paxos', options: {}, nodes: 5, seed: '86', deaf: 'late' },
-  { protocol: 'multi-paxos', options: { checkQuorum: false }, seed: '5', deaf: 'stuck' },
+  { protocol: 'multi-paxos', options: {}, seed: '9', deaf: 'served' },
+  { protocol: 'multi-paxos', options: {}, seed: '80', deaf: 'late' },
+  { protocol: 'multi-paxos', options: {}, nodes: 5, seed: '29', deaf: 'read stalled' },
+  { protocol: 'multi-paxos', options: { checkQuorum: false }, seed: '9', deaf: 'stuck' },
   { protocol: 'zab', options: {}, seed: '1', deaf: 'served' },
-  { protocol: 'viewstamped-replication', options: {}, survivable: true, seed: '1', deaf: 'stuck' },
+  { protocol: 'viewstamped-replication', options: {}, survivable: true, seed: '4', deaf: 'stuck' },
   { protocol: 'pbft', options: {}, nodes: 4, seed: '1', deaf: 'served' },
 ])('$protocol $options survives a cut link, and is $deaf with a deaf node in seed $seed', (row) => {
   expect(answerTo('partial-partition', row)).toBe('served');

@@ -4,7 +4,7 @@ import type { Scenario } from '../../../harness/index.js';
 import plans from './kept-plans.json' with { type: 'json' };
 
 /** Runs a seed that once failed, with its stored plan. */
-export function fuzzKeptSeed(scenario: Scenario, seed: string): SeedOutcome {
+export function fuzzKeptSeed(scenario: Scenario, seed: string, options = {}): SeedOutcome {
   const added = plans[`${scenario.name} ${seed}`];
   if (added === undefined) throw new Error(`kept-plans.json lacks seed ${seed} of ${scenario.name}`);
   const strategy = {
@@ -13,5 +13,5 @@ export function fuzzKeptSeed(scenario: Scenario, seed: string): SeedOutcome {
       yield { plan: planOf(scenario, added) };
     },
   };
-  return fuzzSeed(scenario, seed, { settings: {}, assignment: { strategy, turn: 0 } });
+  return fuzzSeed(scenario, seed, { settings: {}, ...options, assignment: { strategy, turn: 0 } });
 }

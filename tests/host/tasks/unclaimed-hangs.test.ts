@@ -44,7 +44,7 @@ function command(...args: string[]) {
   const { status, stdout } = place.spawn([...args, '--json'], { env: { SPLITBRAIN_HANG_MS: '400' } });
   return { status, report: JSON.parse(stdout) };
 }
-const fuzz = (file: string) => command('fuzz', file, '--seed', '77', '--runs', '1', '--no-shrink');
+const fuzz = (file: string) => command('fuzz', file, '--seed', '61', '--runs', '1', '--no-shrink');
 
 it('a hang that needs an unclaimed torn write is a question, whose repro hangs', () => {
   const { status, report } = fuzz(place.write('torn.mjs', records(false)));

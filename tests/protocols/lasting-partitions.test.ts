@@ -28,7 +28,7 @@ it.each([
   { protocol: 'raft', options: { checkQuorum: true }, seed: '3', deaf: 'served' },
   { protocol: 'raft', options: { preVote: true, checkQuorum: true }, seed: '3', deaf: 'served' },
   { protocol: 'multi-paxos', options: {}, seed: '9', deaf: 'served' },
-  { protocol: 'multi-paxos', options: {}, seed: '80', deaf: 'late' },
+  { protocol: 'multi-paxos', options: {}, seed: '43', deaf: 'late' },
   { protocol: 'multi-paxos', options: {}, nodes: 5, seed: '29', deaf: 'read stalled' },
   { protocol: 'multi-paxos', options: { checkQuorum: false }, seed: '9', deaf: 'stuck' },
   { protocol: 'zab', options: {}, seed: '1', deaf: 'served' },

@@ -12,10 +12,10 @@ export type SystemKind = 'cluster' | 'library' | 'handlers' | 'programs' | 'peer
 
 /** The number of seeds that a strategy gets in each round of the default portfolio, if it applies to the scenario. */
 export const SEEDS = {
-  dense: { cluster: 3, library: 4, handlers: 6, programs: 3, peers: 6 },
+  dense: { cluster: 4, library: 4, handlers: 6, programs: 3, peers: 6 },
   walk: { cluster: 12, library: 14, handlers: 3, programs: 0, peers: 0 },
-  calm: { cluster: 6, library: 3, handlers: 0, programs: 0, peers: 0 },
-  phases: { cluster: 7, library: 5, handlers: 6, programs: 0, peers: 0 },
+  calm: { cluster: 5, library: 3, handlers: 0, programs: 0, peers: 0 },
+  phases: { cluster: 6, library: 5, handlers: 6, programs: 0, peers: 0 },
   chaos: { cluster: 1, library: 1, handlers: 1, programs: 1, peers: 3 },
   pressure: { cluster: 2, library: 4, handlers: 8, programs: 0, peers: 0 },
   overtake: { cluster: 1, library: 2, handlers: 4, programs: 1, peers: 8 },

@@ -37,7 +37,7 @@ async function shrunkRepro(scenario: Scenario, bug: string, firstSeed: number): 
 describe('the shrunk repro of a planted bug', () => {
   it.each([
     ['raft/stormy', 'skips-log-check', 1],
-    ['paxos/generic', 'forgets-promise', 131],
+    ['paxos/generic', 'forgets-promise', 36],
     ['quorum/stormy-small', 'hashes-keys-only', 17],
     ['bully/stormy-quorum', 'forgets-next-check', 86],
   ])('in %s fails after longer timeouts, and passes without %s', async (name, bug, firstSeed) => {

@@ -87,12 +87,11 @@ const WALK: Recipe = {
 /** Every way in which a run is planned from the profiling runs. Only `storage` has its recipe in its own folder. */
 export const RECIPES = {
   walk: WALK,
-  /** An ending costs as much as fifteen timeouts of faults, and most bugs of safety need several rounds of them. */
+  /** Most bugs of safety need several rounds of faults. */
   longWalk: {
     ...WALK,
-    frame: [fewerNodes, byReactions, slowNetwork, lasting(14, 26)],
+    frame: [fewerNodes, byReactions, slowNetwork, lasting(13, 24)],
     additions: [askedFor, storageEpisodes, withoutLateSyncs, conditions],
-    ending: forSafety,
   },
   /** One kind of move, on a healthy network. */
   calm: {

@@ -23,11 +23,20 @@ import { forSafety, toTheEnd } from './proposals.js';
 import { follow, type Recipe } from './recipe.js';
 import { RECIPES } from './recipes.js';
 
-export const walk = walks('walk', RECIPES.longWalk, RECIPES.walk);
-export const calm = walks('calm', RECIPES.race, RECIPES.calm);
+export const walk = walks('walk', longWalkOf, RECIPES.walk);
+export const calm = walks('calm', () => RECIPES.race, RECIPES.calm);
+
+/**
+ * An ending costs as much as fifteen timeouts of faults, so every other long walk has none. With changes of membership all
+ * have one, because many of those bugs are stalls.
+ */
+function longWalkOf({ scenario, turn }: SearchContext): Recipe {
+  const hasEnding = turn % 2 === 0 || scenario.membership !== undefined;
+  return hasEnding ? withSuitableEnding(scenario, RECIPES.longWalk) : { ...RECIPES.longWalk, ending: forSafety };
+}
 
 /** Returns a strategy whose seeds have two runs, which together cost about as much as one run of full length. */
-function walks(name: 'walk' | 'calm', first: Recipe, last: Recipe): Strategy {
+function walks(name: 'walk' | 'calm', firstOf: (context: SearchContext) => Recipe, last: Recipe): Strategy {
   return {
     name,
     weight(scenario) {
@@ -37,10 +46,7 @@ function walks(name: 'walk' | 'calm', first: Recipe, last: Recipe): Strategy {
     *propose(context) {
       const { scenario, seed } = context;
       if (descriptionOf(scenario).whyNoWalk !== null) return;
-      // Many bugs in changes of membership are stalls, which only an ending shows.
-      const changesMembers = name === 'walk' && scenario.membership !== undefined;
-      const opening = changesMembers ? withSuitableEnding(scenario, last) : first;
-      if (affordsTwoRuns(scenario)) yield follow(opening, context, `${name} 0 of ${seed}`)!;
+      if (affordsTwoRuns(scenario)) yield follow(firstOf(context), context, `${name} 0 of ${seed}`)!;
       yield follow(withFinalChecks(scenario, last), context, `${name} 1 of ${seed}`)!;
     },
     limits: (context) => [...limitsOfProbes(context), ...sparedNodes(context)],

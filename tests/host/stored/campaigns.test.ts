@@ -28,6 +28,10 @@ async function runsIn(file) {
   return JSON.parse((await place.run(['merge', file, '--json'])).stdout).runs;
 }
 
+it('a campaign of release 2.0 is read completely', async () => {
+  expect(await runsIn(place.write('2.0.campaign', golden('release-2.0/abd-generic.campaign')))).toBe(2);
+});
+
 it.each(['planner-5', 'planner-10', 'release-1.3.0'])(
   '--resume keeps a campaign of %s, reports its counts, and starts again',
   async (name) => {

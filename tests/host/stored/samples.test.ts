@@ -50,8 +50,8 @@ it('a repro of model: self still fails', async () => {
   expect([status, stdout]).toEqual([1, expect.stringContaining('no recovery')]);
 });
 
-it("a repro of release 2.0, whose script has a session's choices, still fails", async () => {
-  const { status, stdout } = await place.run(['replay', golden('release-2.0/session-repro.json'), '--json']);
+it.each(['session-repro.json', 'raft-repro.json'])('the repro %s of release 2.0 still fails', async (name) => {
+  const { status, stdout } = await place.run(['replay', golden(`release-2.0/${name}`), '--json']);
   expect([status, JSON.parse(stdout).failure]).toEqual([1, 'there']);
 });
 

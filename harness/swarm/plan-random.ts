@@ -3,8 +3,8 @@ import { seededStream } from '../../engine/random/single-draw.js';
 import { exp, ln } from '../../engine/random/math.js';
 
 /**
- * The random source of the dense planner. A plan takes hundreds of draws, so they come from one stream, whereas
- * `SeededDraws` seeds a new stream for each. Adding a draw therefore changes every plan, and needs a new version.
+ * The random source of a plan. A plan takes hundreds of draws, so they come from one stream, whereas `SeededDraws`
+ * seeds a new stream for each. Adding a draw therefore changes all later ones.
  */
 export class PlanRandom {
   readonly unit: () => number;

@@ -145,7 +145,7 @@ export class PhaseWalk {
 
   /**
    * Lets two nodes begin the same round, as in a split vote. Nobody hears the first in time. The second completes that
-   * round, and one of its supporters then receives the messages of both.
+   * round, and one of its supporters then receives the messages of both, perhaps after a restart.
    */
   private contest(): void {
     const { random, stimuli } = this;
@@ -153,17 +153,31 @@ export class PhaseWalk {
     const round = random.pick([0, 1, 1]);
     const [loser, winner] = random.shuffled(this.order.slice(0, this.majority)) as [number, number];
     const others = this.order.filter((node) => node !== loser && node !== winner).toReversed();
-    const begin = (origin: number, rival: number, cut: Cut): void => {
+    const begin = (origin: number, rival: number, cut: Cut): Phase => {
       // A leader has no reason to compete until it has restarted.
       const restarts = origin === leader && this.mayCrash && random.chance(0.7);
       const atStart = restarts ? stimuli.restart(origin) : [];
       const messages = stimuli.timer([origin], false) ?? (stimuli.mayRequest ? stimuli.request([origin]) : []);
       this.order = [origin, ...others, rival];
-      this.spread({ origin, messages: [...atStart, ...messages] }, true, cut, Infinity);
+      const phase = { origin, messages: [...atStart, ...messages] };
+      this.spread(phase, true, cut, Infinity);
+      return phase;
     };
-    begin(loser, winner, { unheardRound: round });
+    const unheard = begin(loser, winner, { unheardRound: round });
     begin(winner, loser, random.chance(0.7) && { unheardRound: round + 1 });
-    this.releaseBacklog();
+    if (round === 0 && this.mayCrash && random.chance(0.5)) this.resumeAfterRestart(unheard);
+    else this.releaseBacklog();
+  }
+
+  /**
+   * Restarts a supporter of a contest's winner, and lets the loser continue with that node and those that have heard
+   * neither. The two quorums overlap only in the restarted node, so both succeed if it has forgotten its vote.
+   */
+  private resumeAfterRestart(unheard: Phase): void {
+    const [winner, supporter, ...others] = this.order as [number, number, ...number[]];
+    this.stimuli.restart(supporter);
+    this.order = [supporter, ...others.toReversed(), winner];
+    this.spread(unheard, true, false, Infinity);
   }
 
   /**

@@ -4,6 +4,7 @@ import { UsageError } from '../../base/errors.js';
 import { withSourceLocations } from '../input/loading/source-locations.js';
 import { activeLoader } from '../workers/code-cache/active-loader.js';
 import { removePasswordFromEnvironment, urlMask, withoutPasswords } from '../workers/passwords.js';
+import { secretMask } from '../workers/secret-settings.js';
 import { RunawayHandler } from '../workers/pool/executor.js';
 import { isDebugged } from '../workers/pool/is-debugged.js';
 import { WorkerPool } from '../workers/pool/pool.js';
@@ -88,15 +89,23 @@ export async function execute(argv: readonly string[], context: CommandContext):
   return code;
 }
 
-/** Masks the credentials of URLs in all output, except for the file that `export` prints, which must stay usable. */
+/** Masks the arguments' secrets in all output, except for the file that `export` prints, which must stay usable. */
 function masking(terminal: Terminal, argv: readonly string[]): Terminal {
-  const mask = urlMask(argv);
+  const maskUrls = urlMask(argv);
+  const maskSettings = secretMask(settingsAmong(argv));
+  const mask = (text: string): string => maskSettings(maskUrls(text));
   return {
     ...terminal,
     out: (text) => terminal.out(argv[0] === 'export' ? text : mask(text)),
     err: (text) => terminal.err(mask(text)),
     progress: (text, isLogged) => terminal.progress(mask(text), isLogged),
   };
+}
+
+/** Returns the arguments of the form `key=value`. They are read before the parser runs, whose errors may quote them. */
+function settingsAmong(argv: readonly string[]): Record<string, string> {
+  const matches = argv.map((word) => /^(?:--set=)?([^=]+)=(.*)$/s.exec(word)).filter((match) => match !== null);
+  return Object.fromEntries(matches.map(([, key = '', value = '']) => [key, value]));
 }
 
 /** Masks the passwords that an error may quote from the arguments or from splitbrain's environment variables. */

@@ -46,6 +46,12 @@ describe('a secret in --set', () => {
     expect(contentOf('run.html')).toContain('logged postgres://***@db/shop ***');
   });
 
+  it.each(['run', 'run --json', 'fuzz --runs 1'])('is not in the output of %s', (command) => {
+    const { stdout, stderr } = place.spawn([...command.split(' '), 'a.yaml', ...SET]);
+    expect(stdout).toContain('***');
+    expect(stdout + stderr).not.toContain('CANARY');
+  });
+
   it('is in no file name', () => {
     expect(readdirSync(place.folder, { recursive: true }).join()).not.toContain('CANARY');
   });

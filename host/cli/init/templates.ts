@@ -1,6 +1,5 @@
 import { basename } from 'node:path';
-import { Document, isCollection, parseDocument, type Scalar, type YAMLMap } from 'yaml';
-import { HIDE_ENV_FILES } from '../../../programs/javascript/fs/private-env.js';
+import { Document, isCollection, parseDocument, type YAMLMap } from 'yaml';
 import type { ClientRequest, DerivedClient } from './client/client-text.js';
 import { SETUP_SECONDS, type Draft } from './draft.js';
 
@@ -42,7 +41,7 @@ export function scenarioText(draft: Draft, isTrial = false): string {
     replace: draft.replace,
     recording: draft.recording,
     envFile: draft.envFile,
-    env: new Map<string, unknown>([...draft.env, [HIDE_ENV_FILES, true]]),
+    env: draft.env.size > 0 ? draft.env : undefined,
     client: './client.mjs',
     clients: {
       count: 2,
@@ -59,9 +58,6 @@ export function scenarioText(draft: Draft, isTrial = false): string {
   });
   const inline = [['nodes'], ['check'], ['clients', 'operations', 0], ...draft.nodes.map((node) => ['programs', node])];
   for (const node of inline.map((path) => document.getIn(path))) if (isCollection(node)) node.flow = true;
-  (document.getIn(['env', HIDE_ENV_FILES], true) as Scalar).comment = draft.recording
-    ? ' the application finds only the recorded .env'
-    : ' the application finds an empty .env';
   return document.toString(STYLE);
 }
 

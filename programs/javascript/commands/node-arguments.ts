@@ -3,7 +3,7 @@ import { CommandError } from '../../shell/command-error.js';
 import { kindOf, manifestIn } from '../loader/source-files.js';
 import { shownPath } from '../process/call-site.js';
 import { sourcePath, type CommandContext } from './command.js';
-import { hidesEnvFiles, isPrivateEnvFile } from '../fs/private-env.js';
+import { isHiddenEnvFile, isPrivateEnvFile } from '../fs/private-env.js';
 
 const flagsOf = (names: string): RegExp => new RegExp(`^--?(${names.trim().replace(/\s+/g, '|')})$`);
 
@@ -79,7 +79,7 @@ export function nodeCall(tool: string, words: readonly string[], context: Comman
   const [printed] = values('-p', '-pe', '--print');
   const code = printed === undefined ? values('-e', '--eval')[0] : `console.log(eval(${JSON.stringify(printed)}))`;
   const envFiles = flags.filter(
-    ({ name, value }) => name.startsWith('--env-file') && !(hidesEnvFiles(context.env) && isPrivateEnvFile(value)),
+    ({ name, value }) => name.startsWith('--env-file') && !isHiddenEnvFile(value, context.env),
   );
   return {
     ...(code === undefined

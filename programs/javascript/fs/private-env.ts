@@ -1,10 +1,7 @@
 import { basename, posix } from 'node:path';
 import type { BaseImage } from '../../system/fs/inodes.js';
-import { survey } from '../../system/survey.js';
 import { WORKING_DIRECTORY } from './project-image.js';
-
-/** This setting is a variable, so that it also reaches child processes and the steps of a database's `init`. */
-export const HIDE_ENV_FILES = 'SPLITBRAIN_HIDE_ENV_FILES';
+import { shownNames } from './shown-files.js';
 
 const ENV_FILE = /^\.env($|[._-]|rc$)|\.env$|^\.dev\.vars$/i;
 const ENV_WORD = /(^|[._-])(dot)?env($|[._-])/i;
@@ -22,13 +19,14 @@ export function isPrivateEnvFile(path: string): boolean {
   return ENV_FILE.test(name) && !SAMPLE_WORD.test(name) && !OTHER_FORMAT.test(name);
 }
 
-export function hidesEnvFiles(env: Readonly<Record<string, string>>): boolean {
-  return survey.current !== null || env[HIDE_ENV_FILES] === 'true';
+/** True for a private file that the scenario does not list. Its values could otherwise reach traces and pages. */
+export function isHiddenEnvFile(path: string, env: Readonly<Record<string, string>>): boolean {
+  return isPrivateEnvFile(path) && !shownNames(env).some((name) => `/${path}`.endsWith(posix.join('/', name)));
 }
 
 /** Removes the private files from an image. The project and its workspace have an empty `.env`, which env-cmd needs. */
-export function withoutEnvFiles(base: BaseImage): BaseImage {
-  const isHidden = (path: string): boolean => isPrivateEnvFile(path) && base.find(path)?.kind !== 'directory';
+export function withoutEnvFiles(base: BaseImage, env: Readonly<Record<string, string>>): BaseImage {
+  const isHidden = (path: string): boolean => isHiddenEnvFile(path, env) && base.find(path)?.kind !== 'directory';
   const { workingDirectory } = base;
   const mainFiles = [`${workingDirectory}/.env`, `${WORKING_DIRECTORY}/.env`];
   return {

@@ -4,19 +4,24 @@ import type { ProjectImage } from './project-image.js';
 import type { Host } from '../../system/host.js';
 import { survey } from '../../system/survey.js';
 
+/** This setting is a variable, so that it also reaches child processes and the steps of a database's `init`. */
 export const SHOW_FILES = 'SPLITBRAIN_SHOW_FILES';
+
+/** Returns the paths of the files and directories that the variable lists. They are relative to the project. */
+export function shownNames(env: Readonly<Record<string, string>>): string[] {
+  const names = env[SHOW_FILES]?.split(',') ?? [];
+  return names.map((name) => name.trim()).filter((name) => name !== '');
+}
 
 /**
  * Adds entries of the project to the working directory, although they look like the state of a real run. A Go
  * module has no workspace, so it may also list entries above itself.
- * @param names paths of files or directories relative to the project, separated by commas
  */
-export function withShownFiles(base: BaseImage, project: ProjectImage, names: string | undefined): BaseImage {
-  const listed = names?.split(',').filter((name) => name.trim() !== '') ?? [];
+export function withShownFiles(base: BaseImage, project: ProjectImage, listed: readonly string[]): BaseImage {
   if (listed.length === 0) return base;
-  const shown = listed.map((name) => posix.join(project.workingDirectory, name.trim(), '/'));
+  const shown = listed.map((name) => posix.join(project.workingDirectory, name, '/'));
   const isShown = (path: string): boolean => shown.some((one) => one.startsWith(`${path}/`) || path.startsWith(one));
-  const paths = project.isCompiled ? listed.map((name) => posix.normalize(name.trim())) : [];
+  const paths = project.isCompiled ? listed.map((name) => posix.normalize(name)) : [];
   const above = paths.filter((name) => name.startsWith('../')).map((name) => project.above(name));
   return {
     ...base,

@@ -1,5 +1,4 @@
 import { Document, isCollection, isMap } from 'yaml';
-import { HIDE_ENV_FILES } from '../../../../programs/javascript/fs/private-env.js';
 import { scenarioName, serverPrograms, STYLE } from '../templates.js';
 import type { ClusterDraft } from './cluster-draft.js';
 import type { Route } from './routes.js';
@@ -32,6 +31,7 @@ function draftFields(draft: ClusterDraft, isTrial: boolean): object {
   const ownVariables = members
     .map(({ name, env }) => [name, new Map([...env].filter((variable) => !isShared(variable)))] as const)
     .filter(([, env]) => env.size > 0);
+  const variables = new Map<string, unknown>([...draft.env, ...[...members[0]!.env].filter(isShared)]);
   return {
     name: scenarioName(draft.project.name),
     summary: 'The cluster tolerates crashes, pauses and network faults.',
@@ -42,7 +42,7 @@ function draftFields(draft: ClusterDraft, isTrial: boolean): object {
     ]),
     addresses: draft.addresses.size > 0 ? draft.addresses : undefined,
     envFile: draft.envFile,
-    env: new Map<string, unknown>([...draft.env, ...[...members[0]!.env].filter(isShared), [HIDE_ENV_FILES, true]]),
+    env: variables.size > 0 ? variables : undefined,
     nodeOptions: ownVariables.length > 0 ? new Map(ownVariables) : undefined,
   };
 }

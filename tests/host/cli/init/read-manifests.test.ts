@@ -76,7 +76,6 @@ it('fills the placeholders of the sample, and leaves unused features alone', () 
     JWT_SECRET: expect.stringMatching(/^\w{64}$/) as string,
     STRIPE_KEY: expect.stringMatching(/^sk_test_\w+$/) as string,
     POSTGRES_URL: 'postgres://postgres:password@db:5432/postgres',
-    SPLITBRAIN_HIDE_ENV_FILES: true,
   });
   expect(scenario['addresses']).toEqual({ 'rates.test': 'rates', 'api.stripe.com': 'stripe' });
 });

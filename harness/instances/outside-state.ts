@@ -30,6 +30,14 @@ export interface ModuleComparison {
 /** The number of a campaign's first seeds that run again with separate modules, if the comparison asks for that. */
 export const SEEDS_PER_NODE = 200;
 
+/** The evidence if even a new instance of the modules does not repeat a run. */
+export const UNREPEATABLE: OutsideState = {
+  message:
+    'the same seed gives different runs, so handlers depend on the real clock, Math.random or the state of a package; ' +
+    '`splitbrain verify` finds the first difference',
+  variables: [],
+};
+
 const VARIABLES_SHOWN_MAX = 6;
 
 function variablesText(variables: readonly ChangedVariable[]): string {

@@ -8,6 +8,7 @@ import { behaveAlike, factsOf, type RunPair } from '../../../harness/instances/b
 import {
   OUTSIDE_STATE,
   outsideStateIn,
+  UNREPEATABLE,
   type ChangedVariable,
   type ModuleComparison,
   type OutsideState,
@@ -185,8 +186,7 @@ function examineDifference(
   digest: string,
 ): ModuleComparison {
   const { result, variables } = runShared(modules, run, WATCHED_VALUES_MAX);
-  if (result.digest !== digest)
-    return { notChecked: 'the same seed gives different runs; `splitbrain verify` finds the first difference' };
+  if (result.digest !== digest) return { outsideState: UNREPEATABLE };
   const outsideState = outsideStateIn(variables);
   return { outsideState, suspected: outsideState, needsSearch: !invariantReadsVariable(scenario, modules, run) };
 }

@@ -12,7 +12,7 @@ const CLOCK_ADVICE = 'use node.wall() or node.monotonic()';
  * programs, for which these functions are simulated. A step that calls none of them costs nothing extra.
  *
  * A real timer is a violation, because its callback can never run inside the simulation. Reading the clock or
- * `Math.random` gives only a warning: the verdict is true of the run that happened, and the value may only be logged.
+ * `Math.random` gives a warning, because the value may only be logged. `compareModules` notices if it changes a run.
  * A client's session may use none of them, because it must repeat its course whenever it is run again.
  *
  * @param progress the memory in which the engine records which protocol code is running

@@ -69,6 +69,15 @@ describe('fuzz', () => {
     expect(JSON.stringify(report)).not.toContain('outside the nodes');
   });
 
+  it.each([
+    { next: 'node.durable.ticket + 1 + Math.random()', status: 3 },
+    { next: '(Math.random(), node.durable.ticket + 1)', status: 0 },
+  ])('is undecided only if $next changes the runs', async ({ next, status }) => {
+    const done = await place.run(['fuzz', write({ declared: '', next }), '-n', '2']);
+    expect(done.status).toBe(status);
+    expect(done.stdout.includes('the same seed gives different runs')).toBe(status === 3);
+  });
+
   it('searches with separate modules if a variable carries state, although the compared runs are the same', async () => {
     // The compared seeds are those from 1 to 20, and none of them draws the 0.
     const declared = 'let issued = 0;';

@@ -20,13 +20,6 @@ export function settingsOrUsage<Settings>(usage: string, read: () => Settings): 
   }
 }
 
-/** Reads the arguments of a benchmark whose only option is `--json`. */
-export function wantsJson(benchmark: string): boolean {
-  const [flag] = process.argv.slice(2);
-  if (flag !== undefined && flag !== '--json') exitWithUsage(`usage: npm run bench -- ${benchmark} [--json]`);
-  return flag === '--json';
-}
-
 /** Runs a script in a new process, so that earlier measurements cannot affect it, and parses the JSON that it prints. */
 export function inFreshProcess(url: string, args: readonly string[], nodeFlags: readonly string[] = []): unknown {
   const { status, stdout } = spawnSync(process.execPath, [...nodeFlags, fileURLToPath(url), ...args], {

@@ -1,3 +1,0 @@
-module raft
-
-go 1.22

@@ -3,6 +3,7 @@ import { CommandError } from '../../shell/command-error.js';
 import { kindOf, manifestIn } from '../loader/source-files.js';
 import { shownPath } from '../process/call-site.js';
 import { sourcePath, type CommandContext } from './command.js';
+import { posixPath } from '../../../base/node/native-paths.js';
 import { isHiddenEnvFile, isPrivateEnvFile } from '../fs/private-env.js';
 
 const flagsOf = (names: string): RegExp => new RegExp(`^--?(${names.trim().replace(/\s+/g, '|')})$`);
@@ -50,6 +51,8 @@ export interface NodeCall {
   readonly hasTypeScriptHook: boolean;
   /** The real paths of the files with variables. */
   readonly envFiles: readonly string[];
+  /** Those that the flags name too, but that are private. */
+  readonly hiddenEnvFiles: readonly string[];
   /** Each has the name of its tool, as in `node --throw-deprecation`. */
   readonly ignoredFlags: readonly string[];
   readonly context: CommandContext;
@@ -71,16 +74,15 @@ export function nodeCall(tool: string, words: readonly string[], context: Comman
   const flags = allFlags.filter(({ value }) => !TYPESCRIPT_HOOK.test(value));
   const values = (...names: string[]): string[] =>
     flags.flatMap(({ name, value }) => (names.includes(name) ? value : []));
-  const paths = (name: string): string[] => values(name).map((path) => sourcePath(context, path));
+  const paths = (...names: string[]): string[] => values(...names).map((path) => sourcePath(context, path));
   // A fresh checkout has no private `.env`, and the scenario takes its place.
   const missing = paths('--env-file').find((path) => kindOf(path) !== 'file' && !isPrivateEnvFile(path));
   if (missing !== undefined)
     throw new CommandError(`there is no file ${shownPath(missing)} for --env-file`, undefined, 9);
   const [printed] = values('-p', '-pe', '--print');
   const code = printed === undefined ? values('-e', '--eval')[0] : `console.log(eval(${JSON.stringify(printed)}))`;
-  const envFiles = flags.filter(
-    ({ name, value }) => name.startsWith('--env-file') && !isHiddenEnvFile(value, context.env),
-  );
+  const envFiles = paths('--env-file', '--env-file-if-exists').filter((path) => kindOf(path) === 'file');
+  const hiddenEnvFiles = envFiles.filter((path) => isHiddenEnvFile(posixPath(path), context.env));
   return {
     ...(code === undefined
       ? { file: mainFile(tool, args.shift(), context) }
@@ -91,7 +93,8 @@ export function nodeCall(tool: string, words: readonly string[], context: Comman
     import: values('--import'),
     loader: values('--loader', '--experimental-loader'),
     hasTypeScriptHook: tool !== 'node' || flags.length < allFlags.length,
-    envFiles: envFiles.map(({ value }) => sourcePath(context, value)).filter((path) => kindOf(path) === 'file'),
+    envFiles: envFiles.filter((path) => !hiddenEnvFiles.includes(path)),
+    hiddenEnvFiles,
     ignoredFlags: [
       ...(context.ignoredFlags ?? []),
       ...toolFlags.filter((name) => COMPILER_FLAG.test(name)).map((name) => `${tool} ${name}`),

@@ -1,4 +1,5 @@
 import util from 'node:util';
+import { reportHiddenEnvFile } from '../fs/private-env.js';
 import { processObject, workingDirectory } from '../globals/process-globals.js';
 import { cachedByPath } from '../loader/file-cache.js';
 import { startMain } from '../loader/module-loader.js';
@@ -27,6 +28,7 @@ export function runNode(process: SimulatedProcess, call: NodeCall): void {
   self.execArgv = [...call.execArgv];
   if (self.execArgv.some((flag) => /^--expose.gc$/.test(flag))) Object.assign(globalThis, { gc() {} });
   for (const flag of ignoredFlags) process.host.machine.reportNotChecked(flag, 'the flag has no effect');
+  for (const path of call.hiddenEnvFiles) reportHiddenEnvFile(process.host, path);
   const loading = startMain(process, file, call);
   if (loading instanceof Promise) loading.catch((error: unknown) => process.uncaught(error));
 }

@@ -1,7 +1,9 @@
 import { basename, posix } from 'node:path';
 import type { BaseImage } from '../../system/fs/inodes.js';
+import { withNotePrefix } from '../../../engine/trace/console-output.js';
+import type { Host } from '../../system/host.js';
 import { WORKING_DIRECTORY } from './project-image.js';
-import { shownNames } from './shown-files.js';
+import { SHOW_FILES, shownNames } from './shown-files.js';
 
 const ENV_FILE = /^\.env($|[._-]|rc$)|\.env$|^\.dev\.vars$/i;
 const ENV_WORD = /(^|[._-])(dot)?env($|[._-])/i;
@@ -24,8 +26,16 @@ export function isHiddenEnvFile(path: string, env: Readonly<Record<string, strin
   return isPrivateEnvFile(path) && !shownNames(env).some((name) => `/${path}`.endsWith(posix.join('/', name)));
 }
 
+/** Says that a program has looked for a hidden file that exists, because it may now fail or run with other settings. */
+export function reportHiddenEnvFile({ machine }: Host, path: string): void {
+  const name = basename(path);
+  const reason = `${name} is private, and hidden; to show it, write env: { ${SHOW_FILES}: ${name} } in the scenario`;
+  machine.reportNotChecked(`the settings in ${name}`, reason);
+  machine.note(withNotePrefix(reason));
+}
+
 /** Removes the private files from an image. The project and its workspace have an empty `.env`, which env-cmd needs. */
-export function withoutEnvFiles(base: BaseImage, env: Readonly<Record<string, string>>): BaseImage {
+export function withoutEnvFiles(base: BaseImage, env: Readonly<Record<string, string>>, host: Host): BaseImage {
   const isHidden = (path: string): boolean => isHiddenEnvFile(path, env) && base.find(path)?.kind !== 'directory';
   const { workingDirectory } = base;
   const mainFiles = [`${workingDirectory}/.env`, `${WORKING_DIRECTORY}/.env`];
@@ -33,6 +43,7 @@ export function withoutEnvFiles(base: BaseImage, env: Readonly<Record<string, st
     workingDirectory,
     find(path) {
       if (!isHidden(path)) return base.find(path);
+      if (base.find(path) !== undefined) reportHiddenEnvFile(host, path);
       const isMain = mainFiles.includes(path) || mainFiles.includes(base.aliasOf(path) ?? '');
       return isMain ? { kind: 'file', size: 0, load: () => Buffer.alloc(0) } : undefined;
     },

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { notCheckedIn } from '../../../../harness/check/coverage.js';
 import { folderWith, printed, runPrograms } from '../../programs.js';
 
 test('SPLITBRAIN_SHOW_FILES shows the listed entries, and no others', async () => {
@@ -23,5 +24,19 @@ test.each([
   const files = { 'package.json': '{}', 'main.js': main, '.env': 'A=private', 'config/n1.env': 'NAME=one' };
   const define = { programs: 'node --env-file=config/n1.env main.js', env: { SPLITBRAIN_SHOW_FILES: listed } };
   const base = join(folderWith(files), 'scenario.yaml');
-  expect(printed(await runPrograms({}, { define: { ...define, base } }))).toEqual([output]);
+  expect(printed(await runPrograms({}, { define: { ...define, base } })).at(-1)).toBe(output);
+});
+
+test.each([
+  { programs: 'node --env-file=n1.env -e 0', gaps: ['the settings in n1.env'] },
+  { programs: `node -e "require('fs').existsSync('.env')"`, gaps: ['the settings in .env'] },
+  { programs: `node --env-file=n2.env -e "require('fs').existsSync('.env.local')"`, gaps: [] },
+])('a hidden file is reported if it exists, and $programs looks for it', async ({ programs, gaps }) => {
+  const base = join(folderWith({ 'package.json': '{}', '.env': 'A=1', 'n1.env': 'B=2' }), 'scenario.yaml');
+  const { coverage } = await runPrograms({}, { define: { programs, base } });
+  expect(
+    notCheckedIn(coverage)
+      .map(({ check }) => check)
+      .filter((check) => check.includes('.env')),
+  ).toEqual(gaps);
 });

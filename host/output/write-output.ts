@@ -153,7 +153,7 @@ export function removeOutput(file: string, kind: OutputKind): void {
 export function takenError(file: string): UsageError {
   return new UsageError(
     'exists',
-    `${shown(file)} already exists, and is not an unedited output of this command`,
+    `${shown(file)} already exists, and its content would be lost`,
     'choose another name, or remove it',
   );
 }

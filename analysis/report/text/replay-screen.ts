@@ -31,7 +31,7 @@ const SENTENCES: Readonly<Record<ReplayOutcome, string>> = {
 
 const REMEDIES: Readonly<Partial<Record<ReplayOutcome, string>>> = {
   earlierRepro: EARLIER_RULES_ADVICE,
-  gone: 'replay without --runs 1 and --break-at',
+  gone: 'replay without --runs 1 or --break-at, which skip the search',
 };
 
 /** Formats the verdict of a replay that no search has followed. */

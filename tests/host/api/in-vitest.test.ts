@@ -75,7 +75,7 @@ it(
     expect(test).toContain(`import { scenario } from './scenario.js';`);
 
     place.write('store/crash.test.ts', `${test}// Mine.\n`);
-    expect(await place.refusal(write)).toMatch(/store\/crash\.test\.ts already exists, and is not an unedited output/);
+    expect(await place.refusal(write)).toMatch(/store\/crash\.test\.ts already exists, and its content would be lost/);
     expect(await place.refusal([...write.slice(0, -1), 'crash.ts'])).toMatch(
       /vitest will not recognise crash\.ts as a test/,
     );

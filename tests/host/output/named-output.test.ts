@@ -20,7 +20,7 @@ const namesOf = (stem: string): string[] => readdirSync(place.folder).filter((na
 it('a scenario of the user is not replaced, and nothing runs', async () => {
   place.write('mine.yaml', SCENARIO);
   const message = await place.refusal(['run', 'a.yaml', '--trace', 'mine.yaml']);
-  expect(message).toContain('mine.yaml already exists, and is not an unedited output of this command');
+  expect(message).toContain('mine.yaml already exists, and its content would be lost');
   expect(textOf('mine.yaml')).toBe(SCENARIO);
 });
 

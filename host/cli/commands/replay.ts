@@ -45,7 +45,7 @@ export function addReplay(program: Command, context: CommandContext, done: (code
     .description(
       'Replays a trace with its recorded choices, and either confirms the digest or reports the first event that differs. ' +
         'Replays a repro from its seed and overrides, and reports whether it still fails. ' +
-        'If it passes, searches for the same failure in mutated repros, which have other timings and faults, and in the campaign that found it. ' +
+        'If it passes, searches for the same failure in mutated repros, which have other timings, faults and requests, and in the campaign that found it. ' +
         'A long search prints an early answer to standard error, in a line that begins with "provisional:", and continues.',
     )
     .argument('[file]', 'a trace, a repro, or - for standard input (default: the latest failure)')

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { parseCLI } from 'vitest/node';
-import { filesOf, ISOLATED_TESTS, isPart, SUBJECTS } from './tests/subjects.js';
+import { filesOf, ISOLATED_TESTS, SUBJECTS } from './tests/subjects.js';
 import { V8_FLAGS } from './tools/v8-flags.js';
 
 /** The tests of a user's own protocol or program in the checkout, as `splitbrain new` writes them. */
@@ -16,9 +16,6 @@ delete process.env['SPLITBRAIN_TEST_REPORT'];
 const TIMEOUT_MS = (process.env['CI'] ?? REPORT_FILE) === undefined ? 60_000 : 300_000;
 /** `SOAK` multiplies the size of randomized tests, and so the timeout. Timer delays are limited to 31 bits. */
 const testTimeout = Math.min(TIMEOUT_MS * Number(process.env['SOAK'] ?? 1), 2 ** 31 - 1);
-
-// No test contacts another host, and with this variable Node 20 parses every certificate in each process that it starts.
-delete process.env['NODE_EXTRA_CA_CERTS'];
 
 // The launcher enables Node's compile cache, but most tests start their worker threads without the launcher.
 process.env['NODE_COMPILE_CACHE'] ??= fileURLToPath(new URL('node_modules/.cache/node', import.meta.url));
@@ -56,7 +53,7 @@ export default defineConfig((environment) => {
   const projects = [
     ...SUBJECTS.map((name) => ({ name, ...filesOf(name, mode), ...SHARED_PROCESSES })),
     // Vitest can isolate only a whole project.
-    { name: 'command-isolated', include: isPart(mode) ? [] : [ISOLATED_TESTS] },
+    { name: 'command-isolated', include: mode === 'quick' ? [] : [ISOLATED_TESTS] },
     { name: 'yours', include: [USER_TESTS] },
   ];
   // `NIGHTLY` in tests/optional.ts reads this.

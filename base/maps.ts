@@ -18,13 +18,6 @@ export function append<Key, Item>(lists: Lookup<Key, Item[]>, key: NoInfer<Key>,
   return (length ?? 1) - 1;
 }
 
-/** Like `Map.groupBy`, which Node 20 lacks. Groups are in the order of their first items. */
-export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) append(groups, keyOf(item), item);
-  return groups;
-}
-
 /** Counts how often each item occurs. The items are in the order of their first occurrences. */
 export function countEach<Item>(items: Iterable<Item>): Map<Item, number> {
   const counts = new Map<Item, number>();

@@ -2,7 +2,6 @@
 // `npm run bench -- explanations`.
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { groupBy } from '../base/maps.js';
 import { decisiveBugStep } from '../analysis/diagnosis/explain/mistake.js';
 import { scenarioOf } from '../analysis/diagnosis/repro/run-repro.js';
 import { loadScenario } from '../host/input/loading/load.js';
@@ -105,8 +104,10 @@ function printSummary(group: string, all: readonly Row[]): void {
 function printKinds(group: string, all: readonly Row[]): void {
   const firsts = all
     .filter((row) => row.group === group)
-    .flatMap(({ suspects = [] }) => Array.from(groupBy(suspects, ({ kind }) => kind).values(), ([first]) => first!));
-  const kinds = [...groupBy(firsts, ({ kind }) => kind)].sort(([, a], [, b]) => b.length - a.length);
+    .flatMap(({ suspects = [] }) =>
+      Array.from(Map.groupBy(suspects, ({ kind }) => kind).values(), ([first]) => first!),
+    );
+  const kinds = [...Map.groupBy(firsts, ({ kind }) => kind)].sort(([, a], [, b]) => b.length - a.length);
   for (const [kind, suspects] of kinds) printRow(group, kind, suspects.length, ...verdictsOf(suspects));
 }
 

@@ -3,7 +3,6 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { groupBy } from '../base/maps.js';
 import { median, sumOf } from '../harness/statistics.js';
 import type { Estimate } from '../analysis/report/html/estimate.js';
 import { runStudy } from '../host/tasks/study/run-study.js';
@@ -133,6 +132,6 @@ try {
   await pool.close();
   rmSync(folder, { recursive: true });
 }
-const groups = groupBy(all, ({ log, isLossy }) => `${log}, ${isLossy ? 'with' : 'without'} loss`);
+const groups = Map.groupBy(all, ({ log, isLossy }) => `${log}, ${isLossy ? 'with' : 'without'} loss`);
 const header = ['networks', 'covered', 'all downtime, skipping', 'in full', 'median width'];
 print(table([header, ...Array.from(groups, ([name, own]) => summaryRow(name, own))]));

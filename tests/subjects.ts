@@ -17,13 +17,11 @@ export const SUBJECTS = Object.keys(FOLDERS) as Subject[];
 
 export const CORE_PROTOCOLS = ['raft', 'paxos', 'bully', 'zab', 'quorum', 'two-generals', 'two-phase-commit'];
 
-/** Each part has the files of its folders that have no suffix, so not `walk.slow.test.ts`. */
-const PARTS = {
-  // `npm test`. These tests need nothing but Node, and none may skip.
-  quick: ['engine', 'checkers', 'analysis/search', 'users', ...CORE_PROTOCOLS.map((name) => `protocols/${name}`)],
-  // This code depends most on the version of Node, so `.ci/run all` tests it on the oldest one.
-  'oldest-node': ['programs/javascript', 'host/api/test-support', 'host/input', 'host/workers/memory'],
-};
+/**
+ * `npm test` has the files of these folders that have no suffix, so not `walk.slow.test.ts`. These tests need nothing but
+ * Node, and none may skip.
+ */
+const QUICK = ['engine', 'checkers', 'analysis/search', 'users', ...CORE_PROTOCOLS.map((name) => `protocols/${name}`)];
 
 /** The files that the default tier of CI leaves to `.ci/run all`. Shorter tests of the same modules stay in that tier. */
 export const NIGHTLY_FILES = [
@@ -56,26 +54,21 @@ const plainTests = (folder: string): string => `tests/${folder}/**/+([^.]).test.
 const isWithin = (folder: string, parents: string[]): boolean =>
   parents.some((parent) => `${folder}/`.startsWith(`${parent}/`));
 
-/** Returns true if the mode of vitest selects one of the parts. */
-export function isPart(mode: string): mode is keyof typeof PARTS {
-  return mode in PARTS;
-}
-
 /**
- * Returns the patterns of a subject's files. The mode "rest" leaves out the parts, and "default-tier" leaves out
- * `npm test` and the nightly files. A mode without a meaning takes every file.
+ * Returns the patterns of a subject's files. The mode "quick" is `npm test`, "rest" is all the others, and
+ * "default-tier" also leaves out the nightly files. A mode without a meaning takes every file.
  */
 export function filesOf(subject: Subject, mode: string): { include: string[]; exclude: string[] } {
   const own = FOLDERS[subject];
   const foreign = SUBJECTS.filter((other) => other !== subject).flatMap((other) => FOLDERS[other]);
   const foreignSubfolders = foreign.filter((folder) => isWithin(folder, own));
   const exclude = ['**/node_modules/**', ISOLATED_TESTS, ...foreignSubfolders.map(allTests)];
-  if (isPart(mode)) return { include: PARTS[mode].filter((folder) => isWithin(folder, own)).map(plainTests), exclude };
+  if (mode === 'quick') return { include: QUICK.filter((folder) => isWithin(folder, own)).map(plainTests), exclude };
 
   const include = own.map(allTests);
   if (subject === 'programs') include.push(PROGRAM_TESTS);
   else exclude.push(PROGRAM_TESTS);
-  if (mode === 'rest') exclude.push(...Object.values(PARTS).flat().map(plainTests));
-  if (mode === 'default-tier') exclude.push(...PARTS.quick.map(plainTests), ...NIGHTLY_FILES);
+  if (mode === 'rest') exclude.push(...QUICK.map(plainTests));
+  if (mode === 'default-tier') exclude.push(...QUICK.map(plainTests), ...NIGHTLY_FILES);
   return { include, exclude };
 }

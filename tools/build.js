@@ -9,7 +9,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { staleCommandSource, staleSource, stampPath, takeStamp, writeStamp } from '../bin/build-stamp.js';
-import { cloneRefusal } from '../bin/clone-range.js';
+import { nodeRefusal } from '../bin/node-refusal.js';
 
 /** @typedef {import('../bin/build-stamp.js').Target} Target */
 
@@ -113,7 +113,7 @@ function setupProblem(/** @type {string[]} */ targets) {
 }
 
 function main(/** @type {string[]} */ targets) {
-  const refusal = cloneRefusal(process.versions.node) ?? setupProblem(targets);
+  const refusal = nodeRefusal() ?? setupProblem(targets);
   if (refusal !== null) {
     process.stderr.write(`${refusal}\n`);
     process.exitCode = 1;

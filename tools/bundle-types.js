@@ -70,7 +70,7 @@ await build({
   ),
   // The code of zod is bundled, so users do not install it, and its types must be bundled too.
   external: (id) => !id.startsWith('.') && !isAbsolute(id) && id !== 'zod',
-  plugins: [dts({ dtsInput: true, tsconfig: false }), restoreExportLists],
+  plugins: [dts({ dtsOnly: true, tsconfig: false }), restoreExportLists],
   logLevel: 'warn',
   checks: { bundlerTimings: false },
   output: {

@@ -1,8 +1,5 @@
-import module from 'node:module';
+import { registerHooks } from 'node:module';
+import * as hooks from './typescript-hooks.js';
 
-// From Node 22.15, hooks can run in the importing thread, which saves two messages between threads for each import.
-if ('registerHooks' in module && typeof module.registerHooks === 'function')
-  module.registerHooks(await import('./typescript-hooks.js'));
-else module.register('./typescript-hooks.js', import.meta.url);
-
+registerHooks(hooks);
 process.setSourceMapsEnabled(true);

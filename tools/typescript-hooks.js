@@ -9,7 +9,7 @@ const tsconfigs = new TsconfigCache();
 
 /**
  * Resolves `./x.js` to `./x.ts` or `./x.tsx` in the sources.
- * @type {import('node:module').ResolveHook}
+ * @type {import('node:module').ResolveHookSync}
  */
 export function resolve(specifier, context, next) {
   const { parentURL } = context;
@@ -21,7 +21,7 @@ export function resolve(specifier, context, next) {
   return next(specifier, context);
 }
 
-/** @type {import('node:module').LoadHook} */
+/** @type {import('node:module').LoadHookSync} */
 export function load(url, context, next) {
   const source = url.endsWith('.css?raw') ? `export default ${JSON.stringify(read(url))};` : compile(url);
   return source === undefined ? next(url, context) : { format: 'module', source, shortCircuit: true };

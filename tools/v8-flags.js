@@ -1,4 +1,4 @@
-const MEASURED_ON_NODE_24 = [
+const MEASURED_ON_NODE_26 = [
   // The slowest compiler would optimize many functions that are about to be left, so the faster one takes them.
   '--invocation-count-for-turbofan=200000',
   '--invocation-count-for-maglev=200',
@@ -17,4 +17,4 @@ const MEASURED_ON_NODE_24 = [
  * Tests and build tools keep every core busy, and run much code briefly. Node rejects V8 flags that it does not know, so
  * the flags are limited to the version on which they save time.
  */
-export const V8_FLAGS = parseInt(process.versions.node) === 24 ? MEASURED_ON_NODE_24 : [];
+export const V8_FLAGS = parseInt(process.versions.node) === 26 ? MEASURED_ON_NODE_26 : [];

@@ -26,7 +26,7 @@ jobs:
     timeout-minutes: 60
     container:
       # The tests compare with the versions of Redis and of the Go libraries that Debian 12 has.
-      image: node:20-bookworm
+      image: node:26-bookworm
       # Tests wait for killed processes to be reaped, and Wine runs in a network namespace of its own.
       options: --init --shm-size 2g ${{ matrix.subject == 'programs' && '--cap-add SYS_ADMIN' || '' }}
     steps:
@@ -49,7 +49,6 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
-        node: [20, 26]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     defaults:
@@ -59,11 +58,11 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - run: npm ci
       - name: Replay the golden traces
-        run: node .ci/replay-golden.js node
+        run: node .ci/replay-golden.js
       - name: Fuzz a scenario file
         run: node bin/splitbrain.js fuzz examples/cache-and-store.yaml --runs 20
       - name: Test the simulation and the file system of programs
@@ -72,7 +71,7 @@ jobs:
         run: npm test -- tests/engine tests/protocols tests/checkers tests/programs/javascript/fs/shown-files.test.ts
       - run: npm test
         if: runner.os != 'Windows'
-      - name: Test the code that depends on the version of Node
+      - name: Test the code that depends on Node's internals
         if: runner.os != 'Windows'
         # Without the variable, a test is skipped if it needs a program that is not installed.
-        run: env -u CI npm run test:full -- --mode oldest-node
+        run: env -u CI npm run test:full -- tests/programs/javascript tests/host/input

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/maps.js';
 import type { ReadOptions } from './read-options.js';
 import { quoted } from './table/cells.js';
 import type { ConditionalOption, InputLog } from './table/input-log.js';
@@ -29,7 +28,7 @@ const EXAMPLES_MAX = 3;
 
 /** @param noun the plural of what the names stand for */
 export function noteSimilarNames(names: Iterable<string>, noun: string, log: InputLog): void {
-  const spellings = groupBy(names, (name) => name.normalize('NFKC').toLowerCase().replaceAll(/\s/g, ''));
+  const spellings = Map.groupBy(names, (name) => name.normalize('NFKC').toLowerCase().replaceAll(/\s/g, ''));
   const similar = [...spellings.values()].filter(({ length }) => length > 1);
   if (similar.length === 0) return;
   const examples = similar.slice(0, EXAMPLES_MAX).map((group) => group.map(quoted).join(' and '));

@@ -3,7 +3,7 @@ import { runInThisContext } from 'node:vm';
 import { UsageError } from '../errors.js';
 
 // A step must run every tick and microtask that follows from its callback. The only way to do that synchronously is
-// `process._tickCallback`, which is deprecated but works on Node 20 to 26. No other file refers to it.
+// `process._tickCallback`, which is deprecated but works on Node 26. No other file refers to it.
 
 const { _tickCallback: tickCallback } = realProcess as { _tickCallback?: () => void };
 // Captured from the main realm, so that fake timers and splitbrain's own patches do not affect this file.
@@ -27,7 +27,7 @@ export function requireMacrotask(): void {
     throw new UsageError(
       'node-version',
       `programs cannot be simulated on Node ${realProcess.version}, which lacks process._tickCallback`,
-      'use Node 20, 22, 24 or 26',
+      'use Node 26',
     );
   }
   let isDrained = false;

@@ -23,7 +23,7 @@ export function nativePath(path: string): string {
 }
 
 /** Returns the functions of `node:path` whose results have the same form as the given path. */
-export function pathFunctionsFor(path: string): Pick<native.PlatformPath, 'join' | 'dirname' | 'basename' | 'resolve'> {
+export function pathFunctionsFor(path: string): Pick<typeof posix, 'join' | 'dirname' | 'basename' | 'resolve'> {
   return path.startsWith('/') ? posix : native;
 }
 

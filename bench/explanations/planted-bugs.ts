@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
-import { groupBy } from '../../base/maps.js';
 import { UsageError } from '../../base/errors.js';
 import { protocols } from '../../harness/built-in-protocols.js';
 import type { Scenario } from '../../harness/index.js';
@@ -53,7 +52,7 @@ export async function plantedBugsIn(target: string): Promise<PlantedBug[]> {
     );
   if (statSync(target, { throwIfNoEntry: false })?.isDirectory() !== true)
     throw new Error(`expected catalogue, one of its protocols or a folder, got ${target}`);
-  const byProtocol = groupBy(await scenariosIn(target), ({ protocol }) => protocol.name);
+  const byProtocol = Map.groupBy(await scenariosIn(target), ({ protocol }) => protocol.name);
   return [...byProtocol].flatMap(([protocol, scenarios]) =>
     Object.keys(scenarios[0]!.protocol.bugs).map((bug) => ({ protocol, bug, scenarios })),
   );

@@ -1,5 +1,4 @@
 import { formatSeconds } from '../../base/format-time.js';
-import { groupBy } from '../../base/maps.js';
 import { isObject } from '../../base/objects.js';
 import { segmentKey } from '../../analysis/diagnosis/explain/programs/packet-in-words.js';
 import { valueInWords } from '../../analysis/diagnosis/explain/words.js';
@@ -23,7 +22,7 @@ export class TraceReader {
 
   constructor(readonly trace: TraceLog) {
     this.steps = [...trace.events(['start', 'deliver', 'timer', 'sync', 'connection'])];
-    this.effects = groupBy(
+    this.effects = Map.groupBy(
       trace.events(['send', 'deliver', 'drop', 'timer', 'halt', 'mark', 'violation']),
       ({ cause }) => cause,
     );

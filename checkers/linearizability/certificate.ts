@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/maps.js';
 import type { History } from '../../engine/history.js';
 import { operationsOf, type Operation } from '../history/operation.js';
 import { counts, identityOfState, type AnyModel } from '../models/model.js';
@@ -20,7 +19,7 @@ export function certificateFault(history: History, model: AnyModel, { verdict, k
 
 /** Verifies that the order has each completed operation exactly once, respects real time and is legal for the model. */
 export function orderFault(model: AnyModel, own: readonly Operation[], key: KeyVerdict, stepsMax = Infinity): Flaw {
-  const left = groupBy(stepsOf(model, own), ({ id }) => id);
+  const left = Map.groupBy(stepsOf(model, own), ({ id }) => id);
   const steps: Operation[] = [];
   let latestCall = -1;
   for (const id of key.linearisation ?? []) {

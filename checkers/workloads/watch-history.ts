@@ -1,6 +1,6 @@
 import type { History, Value } from '../../engine/history.js';
 import { operationsOf, type Operation } from '../history/operation.js';
-import { append, getOrInsert, groupBy } from '../../base/maps.js';
+import { append, getOrInsert } from '../../base/maps.js';
 import { partitionPoint } from '../partition-point.js';
 import { canonical, isList, isValueRecord, sameValue, showValue } from '../values.js';
 import { badOperation } from './workload.js';
@@ -78,7 +78,7 @@ export class WatchHistory {
     }
     this.completeRevisions = [...complete].sort((a, b) => a - b);
     this.changes = [...this.changeAt.values()].sort((a, b) => a.revision - b.revision);
-    this.changesByKey = groupBy(this.changes, ({ key }) => canonical(key));
+    this.changesByKey = Map.groupBy(this.changes, ({ key }) => canonical(key));
   }
 
   /** Returns the known changes of a key, or of all keys, in the order of their revisions. */

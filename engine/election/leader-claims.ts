@@ -1,4 +1,4 @@
-import { getOrInsert, groupBy } from '../../base/maps.js';
+import { getOrInsert } from '../../base/maps.js';
 import type { Micros } from '../time.js';
 
 /** The leader that each node names at one moment, or null for none. A node leads if it names itself. */
@@ -47,7 +47,7 @@ export function describeLeaders(named: NamedLeaders, absent: ReadonlyMap<string,
     if (leader === null) return 'nobody';
     return named.has(leader) ? leader : `${leader} (${absent.get(leader) ?? 'not the name of a node'})`;
   };
-  const camps = groupBy(followers, (node) => label(named.get(node) ?? null));
+  const camps = Map.groupBy(followers, (node) => label(named.get(node) ?? null));
   const following = Array.from(camps, ([leader, camp]) => `${clause(camp, 'follow')} ${leader}`);
   return (leaders.length === 0 ? following : [clause(leaders, 'lead'), ...following]).join('; ');
 }

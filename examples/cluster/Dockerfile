@@ -1,6 +1,6 @@
 # An image with splitbrain and your scenarios. Copy this file and .dockerignore next to your package.json, which must
 # list splitbrain, and for workers also bullmq and ioredis.
-FROM node:22-slim
+FROM node:26-slim
 WORKDIR /app
 RUN mkdir .splitbrain && chown node:node . .splitbrain
 USER node

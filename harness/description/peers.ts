@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/maps.js';
 import { partOfNode, protocolOfNode } from '../../engine/layout/parts-of.js';
 import { nodeKindOf, type NodeKind } from '../../engine/protocol/node-kind.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
@@ -9,7 +8,7 @@ import { nodesOf, type Scenario } from '../schema/scenario.js';
  */
 export function groupIntoTiers(scenario: Scenario): string[][] {
   const services = fallibleNodesOf(scenario).filter((node) => isService(scenario, node));
-  return [...groupBy([...services, ...serversOf(scenario)], (node) => codeOf(scenario, node)).values()];
+  return [...Map.groupBy([...services, ...serversOf(scenario)], (node) => codeOf(scenario, node)).values()];
 }
 
 /**
@@ -21,7 +20,7 @@ export function groupIntoTiers(scenario: Scenario): string[][] {
 export function peersByCode(scenario: Scenario, selected: readonly string[] = []): string[][] {
   const servers = groupIntoTiers(scenario).filter((tier) => !isService(scenario, tier[0]!));
   const isClaimed = (tier: readonly string[]): boolean => tier.length === 1 && selected.includes(tier[0]!);
-  const claimed = groupBy(servers.filter(isClaimed).flat(), (node) => partOfNode(scenario.protocol, node)?.name);
+  const claimed = Map.groupBy(servers.filter(isClaimed).flat(), (node) => partOfNode(scenario.protocol, node)?.name);
   return [...servers.filter((tier) => !isClaimed(tier)), ...claimed.values()];
 }
 

@@ -1,6 +1,5 @@
 import { operationsOf, type AnyModel, type Operation } from '../../checkers/index.js';
 import { canonical, isList } from '../../checkers/values.js';
-import { groupBy } from '../../base/maps.js';
 import { isObject } from '../../base/objects.js';
 import type { History, Value } from '../../engine/history.js';
 import type { GivenState } from '../../engine/protocol/given-state.js';
@@ -36,7 +35,7 @@ export function withUnknownStart(
 ): { readonly history: History; readonly model: AnyModel } {
   const initials = new Map<string, Value>();
   const leftOut = new Set<number>();
-  for (const [key, operations] of groupBy(operationsOf(history), (operation) => canonical(operation.key))) {
+  for (const [key, operations] of Map.groupBy(operationsOf(history), (operation) => canonical(operation.key))) {
     const unexplained = unexplainedValues(operations, model);
     const [initial] = unexplained.values();
     if (initial !== undefined) initials.set(key, initial);

@@ -1,5 +1,4 @@
 import { operationsOf, pairingOf, type Operation } from '../../checkers/history/operation.js';
-import { groupBy } from '../../base/maps.js';
 import { canonical, compareText, isList, isValueRecord, sameValue, showValue } from '../../checkers/values.js';
 import type { History, Value } from '../../engine/index.js';
 
@@ -25,7 +24,7 @@ export function* withoutUpdates(history: History, isUpdate: (operation: Operatio
   const without = removalFrom(history, operations);
   // A check of transactions does not stop at the first anomaly, so it gets only the history up to the affected read.
   for (const [writer, reader] of readsFromOthers(operations)) yield without([writer]).slice(0, reader.return);
-  for (const alike of groupBy(updates, ({ f }) => f).values()) yield without(alike);
+  for (const alike of Map.groupBy(updates, ({ f }) => f).values()) yield without(alike);
   const acknowledged = updates.filter(({ outcome }) => outcome === 'ok');
   for (const update of acknowledged.slice(0, TRIES_MAX)) yield without([update]);
 }
@@ -57,10 +56,10 @@ export function* withoutEachRequest(
     // A queue's history is valid without all of its dequeues, but not without only the first one.
     if (updates.length > 1) yield without([updates.find(({ outcome }) => outcome === 'ok') ?? updates[0]!]);
   }
-  for (const [request, alike] of groupBy(operations, ({ f }) => f)) {
+  for (const [request, alike] of Map.groupBy(operations, ({ f }) => f)) {
     if (!mayUpdate(request)) continue;
     const updates = alike.filter((one) => one.outcome !== 'failed' && isUpdate(one));
-    const repeats = [...groupBy(updates, ({ key }) => canonical(key)).values()].flatMap((ofKey) => {
+    const repeats = [...Map.groupBy(updates, ({ key }) => canonical(key)).values()].flatMap((ofKey) => {
       const first = ofKey.find(({ outcome }) => outcome === 'ok');
       return first === undefined ? [] : ofKey.filter(({ call }) => call > first.return);
     });
@@ -93,7 +92,7 @@ export function* withBorrowedReply(history: History): Iterable<History> {
 /** Exchanges the replies of two operations of one request, as if they had taken effect in the opposite order. */
 export function* withSwappedReplies(history: History): Iterable<History> {
   const answered = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
-  for (const [first, ...others] of groupBy(answered, ({ f }) => f).values()) {
+  for (const [first, ...others] of Map.groupBy(answered, ({ f }) => f).values()) {
     const last = others.findLast(({ output }) => !sameValue(output, first!.output));
     if (last !== undefined) yield withReply(withReply(history, first!, last.output!), last, first!.output!);
   }
@@ -105,8 +104,8 @@ export function* withSwappedReplies(history: History): Iterable<History> {
  */
 export function* withInventedReply(history: History): Iterable<History> {
   const answered = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
-  for (const alike of groupBy(answered, ({ f }) => f).values()) {
-    const byInput = groupBy(alike.toReversed(), ({ input }) => canonical(input));
+  for (const alike of Map.groupBy(answered, ({ f }) => f).values()) {
+    const byInput = Map.groupBy(alike.toReversed(), ({ input }) => canonical(input));
     for (const last of [...byInput.values()].slice(0, TRIES_MAX).map(([one]) => one!))
       for (const reply of [withOneUnitMore(last.output!), -1, last.output === null ? 'invented' : null])
         yield withReply(history, last, reply);
@@ -126,7 +125,7 @@ export function* withMisplacedValue(
 ): Iterable<History> {
   const operations = operationsOf(history);
   const writes = operations.filter((one) => one.outcome === 'ok' && writtenBy(one) !== undefined);
-  const readsOfKey = groupBy(
+  const readsOfKey = Map.groupBy(
     operations.filter((one) => one.input === null),
     ({ key }) => canonical(key),
   );
@@ -185,7 +184,7 @@ function changedReplies(
   requestOf = ({ f, key, input }: Operation): string => canonical([f, key ?? null, input]),
 ): (readonly [earlier: Operation, later: Operation])[] {
   const answered = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
-  const groups = groupBy(answered, requestOf);
+  const groups = Map.groupBy(answered, requestOf);
   return [...groups.values()]
     .flatMap(([first, ...others]) => {
       const later = others.find(({ output }) => !sameValue(output, first!.output));
@@ -282,7 +281,7 @@ export function whyUpdatesUnseen(history: History, isUpdate: (operation: Operati
   const reads = accesses.filter(({ isWrite }) => !isWrite);
   if (writes.length === 0) return 'no update was acknowledged';
   if (reads.length === 0) return 'no read succeeded';
-  const writesOfKey = groupBy(writes, ({ key }) => canonical(key));
+  const writesOfKey = Map.groupBy(writes, ({ key }) => canonical(key));
   const ofWrittenKeys = reads.filter(({ key }) => writesOfKey.has(canonical(key)));
   if (ofWrittenKeys.length === 0) return `writes ${keysText(writes)}, but reads ${keysText(reads)}`;
   const followsWrite = ({ operation, key }: (typeof reads)[number]): boolean =>
@@ -295,7 +294,7 @@ export function whyUpdatesUnseen(history: History, isUpdate: (operation: Operati
 /** Says that each request always got the same reply. Returns undefined if one did not, or if there are too few to tell. */
 export function constantRepliesText(history: History): string | undefined {
   const answered = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
-  const byRequest = [...groupBy(answered, ({ f }) => f).values()];
+  const byRequest = [...Map.groupBy(answered, ({ f }) => f).values()];
   const isConstant = byRequest.every((alike) => alike.every(({ output }) => sameValue(output, alike[0]!.output)));
   if (!isConstant || answered.length < CONSTANT_REPLIES_MIN) return undefined;
   const replies = byRequest.map(([first]) => `${first!.f} → ${showValue(first!.output!)}`).sort(compareText);

@@ -1,7 +1,6 @@
 import { formatSeconds } from '../../base/format-time.js';
 import { linearizable, operationsOf, type Judgement, type Operation } from '../../checkers/index.js';
 import { canonical, showValue } from '../../checkers/values.js';
-import { groupBy } from '../../base/maps.js';
 import type { Retry } from '../../engine/clients/operation-ledger.js';
 import type { History, RunResult } from '../../engine/index.js';
 import { checkedPart, type HistoryCheck } from './history-check.js';
@@ -90,7 +89,7 @@ function retriedUpdates(updates: readonly Operation[], retries: readonly Retry[]
 /** Invokes each update once more, in a process of its own that never completes. Either attempt may be the further one. */
 function withRepetitions(history: History, repeated: readonly RetriedUpdate[]): History {
   let lastProcess = history.reduce((most, { process }) => Math.max(most, Number(process)), 0);
-  const byStart = groupBy(repeated, ({ process, startedAt }) => `${process} ${startedAt}`);
+  const byStart = Map.groupBy(repeated, ({ process, startedAt }) => `${process} ${startedAt}`);
   return history.flatMap((event) => {
     const retries = (event.type === 'invoke' && byStart.get(`${event.process} ${event.time}`)) || [];
     return [event, ...retries.map(() => ({ ...event, process: ++lastProcess }))];

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/maps.js';
 import { isServed } from '../../engine/operations/is-served.js';
 import { Simulation, type Fault, type History, type HistoryEvent, type Micros } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
@@ -131,7 +130,7 @@ function thresholdsIn(history: readonly ClientEvent[]): OutageThresholds | undef
   const invocations = history.filter(({ type }) => type === 'invoke');
   const labelled = all.map((request, i) => ({ ...request, part: `${invocations[i]!.f} ${invocations[i]!.client}` }));
   const served = afterStartUp(labelled).filter((request) => request.isServed);
-  const medians = Array.from(groupBy(served, ({ part }) => part).values(), (requests) =>
+  const medians = Array.from(Map.groupBy(served, ({ part }) => part).values(), (requests) =>
     median(requests.map(({ from, to }) => to - from)),
   );
   const slowest = Math.round(LATENCIES_PER_PART_OUTAGE * Math.max(...medians));

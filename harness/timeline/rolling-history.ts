@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/maps.js';
 import type { History, HistoryEvent } from '../../engine/index.js';
 import { checkedPart, type HistoryCheck } from '../history/history-check.js';
 
@@ -46,7 +45,7 @@ export class RollingHistory {
     const judgement = check?.judge(checkedPart(check, this.history), { evidence: false });
     this.isClosed = (judgement?.verdict ?? 'ok') !== 'ok';
     if (this.isClosed) return;
-    const byKey = [...groupBy(this.events, ({ key }) => key).values()];
+    const byKey = [...Map.groupBy(this.events, ({ key }) => key).values()];
     const kept = byKey.flatMap((events) => this.stillNeeded(callsOf(events)));
     this.events = kept.flatMap(({ invocation, completion }) => (completion ? [invocation, completion] : [invocation]));
     this.events.sort((a, b) => a.index - b.index);

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/maps.js';
 import { TIMED_OUT } from '../../engine/operations/is-served.js';
 import type { PartySilence, UnknownOutcome } from '../../engine/clients/operation-ledger.js';
 import type { Continuation } from '../../engine/control/aftermath.js';
@@ -93,7 +92,7 @@ function waits(findings: Findings): Warning[] {
   const isLocated = all.some(({ stack }) => stack !== undefined);
   const shown = (hangs.length > 0 ? hangs : all).filter(({ stack }) => stack !== undefined || !isLocated);
   const causeOf = ({ stack, subject }: Wait): string => atLine(stack?.slice(0, 1)) || withoutNames(subject);
-  const found = Array.from(groupBy(shown, causeOf), ([cause, alike]): Warning => {
+  const found = Array.from(Map.groupBy(shown, causeOf), ([cause, alike]): Warning => {
     const { kind, node, subject, since, reason, stack: frames } = alike[0]!;
     const { at, ...stack } = located(frames, findings.locate);
     const state = kind === 'hang' ? `is still waiting after ${roughly(trouble.now - since)}` : 'have built up';
@@ -163,7 +162,7 @@ function unknownOutcomes(findings: Findings): Warning[] {
   const { run, trouble, outstanding } = findings;
   if (trouble.unknown.length === 0) return [];
   const excuses = new Excuses(run, trouble);
-  const silent = groupBy(outstanding.silences(trouble), ({ party }) => party);
+  const silent = Map.groupBy(outstanding.silences(trouble), ({ party }) => party);
   const hasRecovered = ({ request, node, client, endedAt }: UnknownOutcome): boolean =>
     ![node, client].some((party) => silent.get(party)?.some((one) => one.request === request && one.since <= endedAt));
   const asserted = new Set(trouble.assertions.map(({ node, time }) => `${node} ${time}`));
@@ -176,7 +175,7 @@ function unknownOutcomes(findings: Findings): Warning[] {
       !(refusals.includes(one) && hasRecovered(one)) &&
       !excuses.excuses(one, hasRecovered(one)),
   );
-  const groups = groupBy(unexplained, ({ error, stack }) => errorKey(error) + atLine(stack?.slice(0, 1)));
+  const groups = Map.groupBy(unexplained, ({ error, stack }) => errorKey(error) + atLine(stack?.slice(0, 1)));
   return Array.from(groups, ([cause, all]): Warning => {
     const { error, node, endedAt: time, startedAt, event, stack: frames } = all[0]!;
     const { at, ...stack } = located(frames ?? servedStack(all[0]!, findings), findings.locate);

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/maps.js';
 import type { ProgramTrouble } from '../../engine/programs/wait.js';
 import { formatDuration } from '../../engine/time.js';
 import { forbids, type Warning } from '../wording/warning.js';
@@ -18,7 +17,7 @@ const ANSWERS =
 export function lostCommits({ lostCommits: all = [] }: ProgramTrouble, scenario: Scenario): Warning[] {
   const isAnswered = forbids(scenario, 'lost-commit') || scenario.notChecked?.[ACCEPTED] !== undefined;
   return Array.from(
-    groupBy(all, ({ node }) => node),
+    Map.groupBy(all, ({ node }) => node),
     ([node, lost]): Warning => {
       const { lostAt: time, primary } = lost[0]!;
       const commits = lost.map((one) => ({ time: one.time, lsn: one.lsn, statement: one.statement }));

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/maps.js';
 import type { Micros } from '../../engine/index.js';
 import type { ProgramTrouble } from '../../engine/programs/wait.js';
 import { atLine, errorKey, oneLine } from '../wording/warning-text.js';
@@ -25,7 +24,7 @@ export function assertionCoverage({ hasAssertions = false }: ProgramTrouble, { r
 
 function assertions(trouble: ProgramTrouble, end: Micros, locate: Locate | undefined): Warning[] {
   const ofRun = trouble.assertions.filter(({ calledAt }) => calledAt <= end).sort((a, b) => a.time - b.time);
-  const groups = groupBy(ofRun, ({ stack, message }) => atLine(stack) || errorKey(message));
+  const groups = Map.groupBy(ofRun, ({ stack, message }) => atLine(stack) || errorKey(message));
   return Array.from(groups, ([cause, all]): Warning => {
     const { node, message, time, stack: frames } = all[0]!;
     const { at, ...stack } = located(frames, locate);

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/maps.js';
 import type { Aftermath, RecoveryResults, Steering, Trouble } from '../../engine/control/aftermath.js';
 import { seconds, type Micros } from '../../engine/index.js';
 import type { Wait } from '../../engine/programs/wait.js';
@@ -60,7 +59,7 @@ export class SteadyContinuation {
     const { outstanding, suspectedHangs = [] } = this;
     const outcomes = new Map<string, number>();
     const remaining = new Set(outstanding.waits(trouble).map(({ id }) => id));
-    for (const [symptom, hangs] of groupBy(suspectedHangs, symptomOf))
+    for (const [symptom, hangs] of Map.groupBy(suspectedHangs, symptomOf))
       outcomes.set(symptom, hangs.every(({ id }) => remaining.has(id)) ? hangs.length : 0);
     return outcomes;
   }

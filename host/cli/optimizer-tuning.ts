@@ -8,38 +8,21 @@ type Phase = 'starting' | 'searching' | 'shrinking' | 'measuring';
 
 /** A search lets the heap grow faster and keeps its bytecode, so that it collects garbage and compiles less often. */
 const HEAP_FLAGS = ['--no-parallel-scavenge', '--heap-growing-percent=200', '--no-flush-bytecode'];
-const YOUNG_FLAGS = ['--no-allocation-site-pretenuring', '--semi-space-growth-factor=16'];
 
-/**
- * The flags for each version of Node on which they were measured. `searching` must set every flag that an earlier phase
- * sets. Node 20 has no quick optimizing compiler, so a search makes the slow one start early and do less. It also
- * allocates every object in the young generation, because few outlive their run, and V8 discards optimized code
- * whenever it decides otherwise. A measurement makes long runs, whose few hot functions repay the usual inlining.
- */
-const FLAGS_BY_NODE: Readonly<Record<number, Readonly<Record<Phase, readonly string[]>>>> = {
-  20: {
-    starting: ['--interrupt-budget=400000'],
-    searching: [
-      '--interrupt-budget=100000',
-      '--max-inlined-bytecode-size-cumulative=100',
-      '--no-turbo-loop-peeling',
-      ...YOUNG_FLAGS,
-      ...HEAP_FLAGS,
-    ],
-    shrinking: ['--interrupt-budget=400000', '--max-inlined-bytecode-size-cumulative=150'],
-    measuring: ['--interrupt-budget=200000', ...YOUNG_FLAGS, ...HEAP_FLAGS],
-  },
-  24: {
-    starting: ['--invocation-count-for-turbofan=30000', '--invocation-count-for-maglev=10000'],
-    searching: [
-      '--invocation-count-for-turbofan=30000',
-      '--invocation-count-for-maglev=400',
-      '--max-inlined-bytecode-size-cumulative=920',
-      ...HEAP_FLAGS,
-    ],
-    shrinking: ['--invocation-count-for-turbofan=30000', '--max-inlined-bytecode-size-cumulative=150'],
-    measuring: ['--invocation-count-for-turbofan=30000', ...HEAP_FLAGS],
-  },
+/** Node rejects flags that V8 does not know, so they are set only on the version on which they were measured. */
+const MEASURED_NODE = 26;
+
+/** `searching` must set every flag that an earlier phase sets. */
+const FLAGS_BY_PHASE: Readonly<Record<Phase, readonly string[]>> = {
+  starting: ['--invocation-count-for-turbofan=30000', '--invocation-count-for-maglev=10000'],
+  searching: [
+    '--invocation-count-for-turbofan=30000',
+    '--invocation-count-for-maglev=400',
+    '--max-inlined-bytecode-size-cumulative=920',
+    ...HEAP_FLAGS,
+  ],
+  shrinking: ['--invocation-count-for-turbofan=30000', '--max-inlined-bytecode-size-cumulative=150'],
+  measuring: ['--invocation-count-for-turbofan=30000', ...HEAP_FLAGS],
 };
 
 /** A run that lasts longer than this repays the optimizer. */
@@ -71,7 +54,7 @@ const PHASE_BY_JOB: Readonly<Partial<Record<Job['kind'], Phase>>> = {
 export class OptimizerTuning implements JobObserver {
   private phase: Phase | undefined;
   /** A user who passes flags to Node keeps control of them. */
-  private readonly flags = process.execArgv.length === 0 ? FLAGS_BY_NODE[parseInt(process.versions.node)] : undefined;
+  private readonly mayTune = process.execArgv.length === 0 && parseInt(process.versions.node) === MEASURED_NODE;
 
   announced(job: Job, handler: string): void {
     const phase = PHASE_BY_JOB[job.kind];
@@ -94,6 +77,6 @@ export class OptimizerTuning implements JobObserver {
   private enter(phase: Phase): void {
     if (phase === this.phase) return;
     this.phase = phase;
-    for (const flag of this.flags?.[phase] ?? []) setFlagsFromString(flag);
+    if (this.mayTune) for (const flag of FLAGS_BY_PHASE[phase]) setFlagsFromString(flag);
   }
 }

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/maps.js';
 import { formatValue } from '../../engine/content/format-plain.js';
 import type { EndedOperation } from '../../engine/clients/final-reads-config.js';
 import type { Plain } from '../../engine/index.js';
@@ -67,7 +66,7 @@ export function checkEdits(
 }
 
 function keptUnlessAmbiguous(edits: readonly Edit[], documents: readonly Plain[]): EditCheck {
-  for (const [request, own] of groupBy(edits, (edit) => edit.request)) {
+  for (const [request, own] of Map.groupBy(edits, (edit) => edit.request)) {
     const values = own.map(({ value }) => value);
     const number = ambiguousNumber(values, documents);
     if (number === undefined) continue;

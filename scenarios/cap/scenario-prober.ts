@@ -1,5 +1,4 @@
 import { canonical, sameValue } from '../../checkers/values.js';
-import { groupBy } from '../../base/maps.js';
 import {
   Simulation,
   UsageError,
@@ -241,7 +240,7 @@ export class ScenarioProber implements ScenarioSubject {
 /** True if the results of the reads have stopped changing, although the clients keep sending different updates. */
 function decidesOnce(probes: readonly PinnedOperation[]): boolean {
   const answered = probes.filter(({ f, outcome }) => f === 'read' && outcome === 'ok');
-  const late = groupBy(answered.slice(answered.length / 2), ({ key }) => key);
+  const late = Map.groupBy(answered.slice(answered.length / 2), ({ key }) => key);
   const isSettled = [...late.values()].every((ofKey) =>
     ofKey.every(({ output }) => sameValue(output, ofKey[0]!.output)),
   );

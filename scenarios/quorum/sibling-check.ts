@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/maps.js';
 import { isObject } from '../../base/objects.js';
 import type { ClientOperation, HistoryFunction } from '../../harness/history/function-check.js';
 import {
@@ -45,7 +44,7 @@ interface Siblings {
 }
 
 export const regularSiblings: HistoryFunction = (operations) => {
-  for (const ofKey of groupBy(operations, ({ key }) => key).values()) {
+  for (const ofKey of Map.groupBy(operations, ({ key }) => key).values()) {
     const finding = checkKey(ofKey);
     if (finding !== null) return finding;
   }

@@ -1,5 +1,4 @@
 import { canonical, showValue } from '../../checkers/values.js';
-import { groupBy } from '../../base/maps.js';
 import type { ClientOperation, HistoryFunction } from '../../harness/history/function-check.js';
 
 /*
@@ -49,7 +48,7 @@ export function growingNumbers(
 ): ReplyCheck {
   const history: HistoryFunction = (all) => {
     const answered = all.filter(({ outcome }) => outcome === 'ok').map((one) => ({ ...one, ...numberOf(one.output) }));
-    for (const ofSeries of groupBy(answered, ({ series }) => series).values()) {
+    for (const ofSeries of Map.groupBy(answered, ({ series }) => series).values()) {
       let lastSent: (typeof answered)[number] | undefined;
       let previous: typeof lastSent;
       for (const operation of ofSeries.sort((a, b) => a.number - b.number)) {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { append, countEach, definedFields, getOrInsert, groupBy } from '../../base/maps.js';
+import { append, countEach, definedFields, getOrInsert } from '../../base/maps.js';
 import { isObject, isRecord, isStrings } from '../../base/objects.js';
 
 describe('maps', () => {
@@ -14,11 +14,7 @@ describe('maps', () => {
     expect(lists.get('x')).toEqual(['a', 'c']);
   });
 
-  it('orders groups and counts by their first items', () => {
-    expect([...groupBy([3, 2, 5], (n) => (n % 2 === 0 ? 'even' : 'odd'))]).toEqual([
-      ['odd', [3, 5]],
-      ['even', [2]],
-    ]);
+  it('orders counts by their first items', () => {
     expect([...countEach('bab')]).toEqual([
       ['b', 2],
       ['a', 1],

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { groupBy } from '../../base/maps.js';
 import { notCheckedIn } from '../../harness/check/coverage.js';
 import { runScenario, type Scenario } from '../../harness/index.js';
 import { asBuiltIn } from '../../harness/wording/edit-advice.js';
@@ -24,7 +23,7 @@ function firstFound(scenario: Scenario, bug: string, seedsMax: number): number |
 /** Returns the first seeds of each strategy that applies to the scenario. */
 function seedsOfEachStrategy(scenario: Scenario): string[] {
   const seeds = Array.from({ length: 60 * SOAK }, (_, i) => `${i + 1}`);
-  const byStrategy = groupBy(seeds, (seed) => strategyOf(scenario, seed).strategy);
+  const byStrategy = Map.groupBy(seeds, (seed) => strategyOf(scenario, seed).strategy);
   return [...byStrategy.values()].flatMap((own) => own.slice(0, SOAK));
 }
 

@@ -41,7 +41,7 @@ const refusal = (pattern: RegExp) => ({ status: 1, lines: [expect.stringMatching
 describe('the build refuses in one line', () => {
   it('a version of Node that its tools do not support', () => {
     const pretend = `data:text/javascript,Object.defineProperty(process.versions,'node',{value:'22.11.0'})`;
-    expect(node('--import', pretend, 'tools/build.js')).toEqual(refusal(/22\.12.*this is Node 22\.11\.0/));
+    expect(node('--import', pretend, 'tools/build.js')).toEqual(refusal(/Node 26.*this is Node 22\.11\.0/));
   });
 
   it('a clone without its development dependencies', () => {

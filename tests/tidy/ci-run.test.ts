@@ -34,7 +34,7 @@ describe('the tiers', () => {
 
   // subjects.test.ts checks the files of these modes.
   it.each([
-    { args: ['all'], modes: ['quick', 'rest', 'oldest-node'] },
+    { args: ['all'], modes: ['quick', 'rest'] },
     { args: [], modes: ['quick', 'default-tier'] },
   ])('with the arguments $args, vitest runs in the modes $modes', ({ args, modes }) => {
     expect(listOf(...args).match(/(?<=run_(mode|tests) )\S+/g)).toEqual(modes);

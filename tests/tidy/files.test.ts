@@ -50,11 +50,6 @@ describe('the repository', () => {
     expect(tree.get('harness/version.ts')).toContain(`'${version}'`);
     expect(tree.get('CITATION.cff')).toContain(`\nversion: ${version}\n`);
   });
-  // SQLite's JavaScript needs Node 22, but the build copies only its WebAssembly. `npm ci` reads the lock file.
-  it("omits SQLite's `engines` from the lock file, so that `npm ci` does not warn on Node 20", () => {
-    const { packages } = JSON.parse(tree.get('package-lock.json')!) as { packages: Record<string, object> };
-    expect(Object.keys(packages['node_modules/@sqlite.org/sqlite-wasm']!)).not.toContain('engines');
-  });
   it('has no download URLs in the lock file', () =>
     expect(lockedAddresses(tree.get('package-lock.json')!)).toEqual([]));
 });

@@ -89,11 +89,11 @@ describe('bin/splitbrain.js', () => {
     const pretend = `data:text/javascript,Object.defineProperty(process,'versions',{value:{node:'22.11.0'}})`;
     const done = launch(['list'], { node: ['--import', pretend] });
     expect([done.status, done.stdout, oneLine(done.stderr)]).toEqual([2, '', true]);
-    expect(done.stderr).toMatch(/22\.12.*22\.11\.0/);
+    expect(done.stderr).toMatch(/Node 26.*22\.11\.0/);
   });
 
   it('advises a tarball if the installed package has neither a build nor sources', () => {
-    for (const path of ['dist', 'engine', 'bin/clone-range.js']) rmSync(join(checkout, path), { recursive: true });
+    for (const path of ['dist', 'engine']) rmSync(join(checkout, path), { recursive: true });
     const done = launch(['list']);
     expect([done.status, done.stdout, oneLine(done.stderr)]).toEqual([2, '', true]);
     expect(done.stderr).toContain('`npm ci && npm run build && npm pack`');

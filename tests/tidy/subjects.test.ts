@@ -45,12 +45,10 @@ it('every test file belongs to exactly one project', () => {
   expect(pathsOf(all)).toEqual(testFiles);
 });
 
-it('the three runs of vitest in `.ci/run all` have every test file exactly once', () => {
-  const onOldestNode = list('--mode', 'oldest-node', ...CI_PROJECTS);
-  expect(pathsOf([...quick, ...onOldestNode, ...list('--mode', 'rest', ...CI_PROJECTS)])).toEqual(testFiles);
-  // `.ci/run SUBJECT` starts the first two runs only for these subjects.
+it('the two runs of vitest in `.ci/run all` have every test file exactly once', () => {
+  expect(pathsOf([...quick, ...list('--mode', 'rest', ...CI_PROJECTS)])).toEqual(testFiles);
+  // `.ci/run SUBJECT` starts the first run only for this subject.
   expect(new Set(quick.map(({ projectName }) => projectName))).toEqual(new Set(['core']));
-  expect(new Set(onOldestNode.map(({ projectName }) => projectName))).toEqual(new Set(['command', 'programs']));
 });
 
 it('the default tier leaves out exactly the nightly files', () => {

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/maps.js';
 import type { ProcessId } from '../../engine/index.js';
 import {
   abbreviateOperation,
@@ -22,7 +21,7 @@ export interface HistoryRow {
 
 /** Returns one row per process, grouped by client and ordered by first operation. */
 export function historyRows(operations: readonly OperationSpan[]): readonly HistoryRow[] {
-  const byProcess = groupBy(operations, ({ process }) => process);
+  const byProcess = Map.groupBy(operations, ({ process }) => process);
   const rows = [...byProcess].map(([process, own]) => ({ process, client: own[0]!.client, operations: own }));
   const clients = [...new Set(operations.map((operation) => operation.client))].sort((a, b) =>
     (a ?? '') < (b ?? '') ? -1 : 1,

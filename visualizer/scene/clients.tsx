@@ -1,6 +1,5 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { groupBy } from '../../base/maps.js';
 import { hasFields } from '../../engine/content/plain.js';
 import type { Plain } from '../../engine/index.js';
 import { firstAbove } from '../../analysis/report/model/interval-index.js';
@@ -21,13 +20,13 @@ const TEXT_LENGTH_MAX = 17;
 export function Clients({ layout }: { readonly layout: SceneLayout }): JSX.Element {
   const { model, player, sideBySide } = useRun();
   const histories = useMemo(() => {
-    const byClient = groupBy(model.operations, ({ client }) => client);
+    const byClient = Map.groupBy(model.operations, ({ client }) => client);
     return new Map([...byClient].map(([client, all]) => [client, { all, starts: all.map((one) => one.beginsAt) }]));
   }, [model]);
   // An operation with an unknown outcome has no end, but its client stops waiting at an `info` event.
   const givenUp = useMemo(() => {
     const all = model.operations.some(({ outcome }) => outcome === 'unknown') ? [...model.events.keys()] : [];
-    return groupBy(
+    return Map.groupBy(
       all.filter((at) => model.events[at]!.kind === 'info'),
       (at) => model.events[at]!.node,
     );

@@ -1,5 +1,5 @@
 import { isFault } from '../../../engine/control/intervention.js';
-import { definedFields, groupBy } from '../../../base/maps.js';
+import { definedFields } from '../../../base/maps.js';
 import type { Fault, HostServices, Intervention, TraceLog } from '../../../engine/index.js';
 import { isInTestFile } from '../../../engine/programs/test-properties.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
@@ -110,7 +110,7 @@ async function neededFaults(repro: Repro, run: ScenarioRun, examiner: Examiner):
   const planned = [...(repro.plan?.faults ?? []), ...(repro.faults ?? [])].filter(({ at = 0 }) => at <= failsAt);
   const all: Removable[] = [...planned, ...(repro.interventions ?? []).filter(isFault)];
   // A storm has hundreds of faults, so they are tried by kind. Shrinking then finds out which of them matter.
-  const units = isCostly(scenario) ? all.map((one) => [one]) : [...groupBy(all, (one) => one.do).values()];
+  const units = isCostly(scenario) ? all.map((one) => [one]) : [...Map.groupBy(all, (one) => one.do).values()];
   let events = 0;
   const needed = await ddmin(units, async (candidates) => {
     for (const [i, kept] of candidates.entries()) {

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import { isInTestHarness } from '../../../engine/programs/test-properties.js';
 import { isAboutService } from '../../../harness/check/liveness.js';
 import { brokenRules } from './facts/broken-rules.js';
@@ -68,7 +67,7 @@ export function explainRecording({ record, summary }: Recording): KeyFindings {
   const facts = factsOf(record, period);
   const lines = [...facts.flatMap(({ suspect }) => suspect ?? []), ...guesses(record)];
   const ranked = lines.toSorted((a, b) => Number(a.isWeak === true) - Number(b.isWeak === true));
-  const byLine = groupBy(ranked, ({ file, line }) => `${file}:${line}`);
+  const byLine = Map.groupBy(ranked, ({ file, line }) => `${file}:${line}`);
   const suspects = Array.from(byLine.values(), ([first]) => first!).slice(0, SUSPECTS_MAX);
   // Further facts about the same line, or beyond the last suspect, would crowd out the story.
   const told = facts.filter(

@@ -1,5 +1,5 @@
 import { formatSeconds } from '../../../base/format-time.js';
-import { definedFields, groupBy } from '../../../base/maps.js';
+import { definedFields } from '../../../base/maps.js';
 import { isFault } from '../../../engine/control/intervention.js';
 import { formatDuration, type Fault, type Intervention, type ScriptedOperation } from '../../../engine/index.js';
 import type { RunPlan } from '../../../harness/index.js';
@@ -144,7 +144,7 @@ function isExploredPath(repro: Repro): boolean {
 }
 
 function scheduleInWords(interventions: readonly Intervention[], repro: Repro): string {
-  const byKind = groupBy(interventions, (intervention) => intervention.do);
+  const byKind = Map.groupBy(interventions, (intervention) => intervention.do);
   const counts = Array.from(byKind, ([kind, same]) => `${kind} ×${same.length}`).join(', ');
   const others = isExploredPath(repro) ? ', while other messages between nodes stay in flight' : '';
   return `an exact order of events (${counts} in the repro)${others}`;

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import type { Micros, TraceEvent } from '../../../engine/index.js';
 import { partOfNode } from '../../../engine/layout/parts-of.js';
 import { TIMEOUT_PREFIX } from '../../../engine/protocol/runtime.js';
@@ -54,7 +53,7 @@ function symptoms(run: ScenarioRun, since: Micros): ChainLink[] {
   const events = [...trace!.events(['mark', 'timer'])].filter(
     (event) => partOf(run, event) !== undefined && (event.kind === 'mark' || event.name?.startsWith(TIMEOUT_PREFIX)),
   );
-  return [...groupBy(events, (event) => `${partOf(run, event)} ${event.name}`).values()]
+  return [...Map.groupBy(events, (event) => `${partOf(run, event)} ${event.name}`).values()]
     .map((all) => ({
       before: all.filter(({ time }) => time < since).length,
       after: all.filter(({ time }) => time >= since),

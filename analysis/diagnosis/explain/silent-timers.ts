@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import type { TraceEvent, TraceLog } from '../../../engine/index.js';
 
 /** A timer that has fired more than this many times is assumed to be periodic. */
@@ -16,7 +15,7 @@ export function silentTimers(trace: TraceLog): ReadonlySet<number> {
     ({ kind, role }) => kind === 'crash' || role !== undefined,
   );
   const end = trace.length === 0 ? 0 : trace.event(trace.length).time;
-  const firings = groupBy(trace.events(['timer']), (event) => `${event.node} ${event.name} ${String(event.body)}`);
+  const firings = Map.groupBy(trace.events(['timer']), (event) => `${event.node} ${event.name} ${String(event.body)}`);
   const isForgotten = (all: readonly TraceEvent[]): boolean => {
     const [before, last] = [all.at(-2), all.at(-1)!];
     if (before === undefined || all.length <= PERIODIC_THRESHOLD || !sending.has(before.id)) return false;

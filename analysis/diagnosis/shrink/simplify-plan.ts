@@ -9,7 +9,7 @@ import { fewerNodes } from './node-names.js';
 import { hasRandomWorkload } from './plan-entries.js';
 import { fewerSteps, joinedTransactions, oneKey } from './simplify-arguments.js';
 import { simplerCallTriggers } from './system-call-triggers.js';
-import { definedFields, groupBy } from '../../../base/maps.js';
+import { definedFields } from '../../../base/maps.js';
 
 /**
  * Returns plans that are simpler than the given one in one respect, simplest first.
@@ -68,7 +68,7 @@ export function withDurations(plan: RunPlan): RunPlan[] {
 /** Keeps only the first of the faults that differ in nothing but their times, if that removes at least half. */
 export function firstOccurrences(plan: RunPlan): RunPlan[] {
   const { faults = [] } = plan;
-  const alike = groupBy(faults, (fault) => JSON.stringify({ ...fault, at: 0 }));
+  const alike = Map.groupBy(faults, (fault) => JSON.stringify({ ...fault, at: 0 }));
   const first = Array.from(alike.values(), ([fault]) => fault!);
   return first.length > 0 && 2 * first.length <= faults.length ? [{ ...plan, faults: first }] : [];
 }

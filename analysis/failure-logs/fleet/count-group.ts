@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import type { Micros } from '../../../engine/index.js';
 import type { Period } from '../../../harness/load/service-sample.js';
 import { outagesOf, type Member } from './membership.js';
@@ -93,7 +92,7 @@ export function changesOf(members: readonly Member[], until: Micros): Map<Micros
       if (end < until) changes.push({ time: end, position, isDown: false });
     }
   }
-  return groupBy(
+  return Map.groupBy(
     changes.sort((a, b) => a.time - b.time),
     ({ time }) => time,
   );

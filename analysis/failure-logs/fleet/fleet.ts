@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import { seconds, type Micros } from '../../../engine/index.js';
 import type { Period } from '../../../harness/load/service-sample.js';
 import { firstIndex } from '../first-index.js';
@@ -35,7 +34,7 @@ export interface Fleet {
 /** Returns the machines in a window of a trace, followed by those that `fill` adds. */
 export function fleetOf(record: FailureRecord, options: Relive): Fleet {
   const { begin, end } = selectedWindow(record, options);
-  const byNode = groupBy(within(record, begin, end), ({ node }) => node);
+  const byNode = Map.groupBy(within(record, begin, end), ({ node }) => node);
   const recorded = record.nodes.map((node) => ({ node, shift: 0, label: node }));
   const machines = [...recorded, ...addedNodes(record.nodes, end - begin, options)].map(({ node, shift, label }) => {
     if (node === null) return { name: label, zone: undefined, outages: [] };

@@ -1,4 +1,4 @@
-import { getOrInsert, groupBy } from '../../../base/maps.js';
+import { getOrInsert } from '../../../base/maps.js';
 import { directionText } from '../latency/latency-builder.js';
 import { IP_ADDRESS, type LinkRoles } from '../links/link-roles.js';
 import { LinkLog } from '../links/link-log.js';
@@ -119,7 +119,7 @@ class MtrRows implements RowParser {
     links.isUplink = this.isUplink;
     links.hasProbes = true;
     links.readsRoundTrips = true;
-    for (const [target, reports] of groupBy(this.reports.values(), (report) => report.target)) {
+    for (const [target, reports] of Map.groupBy(this.reports.values(), (report) => report.target)) {
       const isRouter = routerTest(target, reports);
       for (const { time, last } of reports) {
         const { address, result, line } = last;

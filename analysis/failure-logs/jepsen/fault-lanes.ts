@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import { kindOf } from '../../../engine/faults/fault.js';
 import { hasTarget, targetOf } from '../../../engine/faults/target-key.js';
 import type { Fault, Micros } from '../../../engine/index.js';
@@ -54,11 +53,11 @@ export function partitionLanes(faults: readonly TimedFault[], until: Micros): Pa
     if (action.do !== 'partition') return [];
     return { shape: action.shape, period: { from: fault.from, to: fault.to ?? endOf(fault, faults, until) } };
   });
-  const partitions = Array.from(groupBy(cuts, ({ period }) => JSON.stringify(period)).values(), (together) => ({
+  const partitions = Array.from(Map.groupBy(cuts, ({ period }) => JSON.stringify(period)).values(), (together) => ({
     shapes: together.map(({ shape }) => shape),
     period: together[0]!.period,
   }));
-  return Array.from(groupBy(partitions, ({ shapes }) => JSON.stringify(shapes)).values(), (equal) => ({
+  return Array.from(Map.groupBy(partitions, ({ shapes }) => JSON.stringify(shapes)).values(), (equal) => ({
     shapes: equal[0]!.shapes,
     periods: equal.map(({ period }) => period),
   }));

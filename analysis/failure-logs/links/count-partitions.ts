@@ -1,4 +1,4 @@
-import { append, groupBy } from '../../../base/maps.js';
+import { append } from '../../../base/maps.js';
 import { totalLength } from '../../../harness/timeline/periods.js';
 import type { LinkPeriod } from './recorded-link.js';
 import type { SitePair } from './site-pairs.js';
@@ -48,7 +48,7 @@ export function partitionPeriods(sites: Sites, pairs: readonly SitePair[]): Reco
   ].sort((a, b) => a.time - b.time || Number(a.isStart) - Number(b.isStart));
   const periods: Record<Kind, LinkPeriod[]> = { complete: [], partial: [], oneWay: [] };
   const starts = new Map<Kind, number>();
-  for (const [time, simultaneous] of groupBy(changes, (change) => change.time)) {
+  for (const [time, simultaneous] of Map.groupBy(changes, (change) => change.time)) {
     for (const { apply } of simultaneous) apply();
     const kinds = network.kinds();
     for (const [kind, from] of starts) {

@@ -1,5 +1,4 @@
 import { counted } from '../../../checkers/values.js';
-import { groupBy } from '../../../base/maps.js';
 import type { LinkException } from '../../../engine/config.js';
 import type { Micros } from '../../../engine/index.js';
 import { sumOf } from '../../../harness/statistics.js';
@@ -25,7 +24,7 @@ export function replayLinks(
   if (recorded === undefined) return { timed: [], remarks: [] };
   const endpoints = new Map(
     Array.from(
-      groupBy(nodes, ([, site]) => site),
+      Map.groupBy(nodes, ([, site]) => site),
       ([site, own]) => [site, own.map(([name]) => name)],
     ),
   );

@@ -2,7 +2,6 @@
  * Writes the Stage's labels along the messages of a space-time diagram: the type above the line, and the values below.
  */
 import type { JSX } from 'preact';
-import { groupBy } from '../../../base/maps.js';
 import { messageLabel, type MessageLabel } from '../model/message-label.js';
 import type { RunModel } from '../model/run-model.js';
 import { degreesOf, type MessageArrow, type Point } from './message-arrows.js';
@@ -50,8 +49,8 @@ export function arrowLabels(
   frame: Frame,
 ): { readonly labels: JSX.Element[]; readonly unlabelled: number } {
   const textOf = ({ leg }: MessageArrow): string => JSON.stringify(messageLabel(model, leg));
-  const broadcasts = groupBy(arrows, (arrow) => `${model.events[arrow.leg.sentAt]!.cause} ${textOf(arrow)}`);
-  const byText = [...groupBy(broadcasts.values(), ([first]) => textOf(first!)).values()];
+  const broadcasts = Map.groupBy(arrows, (arrow) => `${model.events[arrow.leg.sentAt]!.cause} ${textOf(arrow)}`);
+  const byText = [...Map.groupBy(broadcasts.values(), ([first]) => textOf(first!)).values()];
   // Each text gets a place once before any is repeated. A broadcast has several lines to choose from, so it comes late.
   const firsts = byText.map((same) => same[0]!).sort((a, b) => a.length - b.length);
   const inTurn = [...firsts, ...byText.flatMap((same) => same.slice(1))];

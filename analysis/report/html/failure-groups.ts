@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import type { StudyFailure } from '../json/study-report.js';
 import { configurationText } from './configuration-text.js';
 
@@ -8,7 +7,7 @@ const SEEDS_LISTED = 10;
 export function failureGroups(
   failures: readonly StudyFailure[],
 ): { readonly title: string; readonly first: StudyFailure }[] {
-  const groups = groupBy(failures, (failure) => `${failure.cause} ${configurationText(failure)}`);
+  const groups = Map.groupBy(failures, (failure) => `${failure.cause} ${configurationText(failure)}`);
   return [...groups.values()].map((group) => {
     const [first, seeds] = [group[0]!, group.map(({ seed }) => seed)];
     const more = seeds.length > SEEDS_LISTED ? ` and ${seeds.length - SEEDS_LISTED} more` : '';

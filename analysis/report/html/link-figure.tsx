@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import { seconds } from '../../../engine/time.js';
 import { linksInRun } from '../../failure-logs/links/link-faults.js';
 import type { LinkSummary } from '../../failure-logs/links/link-summary.js';
@@ -14,7 +13,7 @@ const LANES_MAX = 24;
 export function linkFigure(record: FailureRecord, { partitions }: LinkSummary): string {
   const links = linkLanes(linksInRun(record.links?.all ?? [], record, 1));
   const hosts = Array.from(
-    groupBy(record.outages, ({ node }) => node),
+    Map.groupBy(record.outages, ({ node }) => node),
     ([label, outages]): Lane => ({
       label,
       periods: outages.map(({ from, to }) => ({ from: seconds(from - record.from), to: seconds(to - record.from) })),

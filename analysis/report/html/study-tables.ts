@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import { TRUSTED_VALUES_MIN, unseenFraction } from '../../../harness/statistics.js';
 import type { StudyMetric } from '../json/study-report.js';
 import { counted, grouped } from '../text/layout.js';
@@ -90,7 +89,7 @@ export function studyTables(
   const rank = ({ name, table }: StudyMetric): number =>
     table !== undefined && LEADING_COLUMNS.includes(name) ? LEADING_COLUMNS.indexOf(name) : LEADING_COLUMNS.length;
   const whole = shownMetrics(metrics, rows);
-  const byTable = groupBy(
+  const byTable = Map.groupBy(
     whole.sort((a, b) => rank(a) - rank(b)),
     ({ name, table }) => (table === 'count' ? (COUNTED_PARTS[name] ?? table) : table),
   );
@@ -215,7 +214,7 @@ export function sliceTables(
     by === 'site'
       ? byLeader.filter((part) => part.name.startsWith(`${name} with `) && row.estimates[part.name]).length
       : 0;
-  return [...groupBy(sliced, ({ by }) => by)].flatMap(([by, ofKind]) => {
+  return [...Map.groupBy(sliced, ({ by }) => by)].flatMap(([by, ofKind]) => {
     const quantities = new Set(
       ofKind.filter(({ name, metric }) => !isFlawless(rows, name, metric)).map(({ metric }) => metric),
     );
@@ -226,7 +225,7 @@ export function sliceTables(
         : own.some((metric) => row.estimates[metric.name] && leaderSites(row, metric) === 0);
     const shown = rows.filter(saysMore);
     if (shown.length === 0) return [];
-    const slices = [...groupBy(own, ({ label }) => label)];
+    const slices = [...Map.groupBy(own, ({ label }) => label)];
     const all = shown.flatMap((row) =>
       slices
         .filter(([, columns]) => columns.some(({ name }) => row.estimates[name]))
@@ -254,7 +253,7 @@ export function sliceTables(
 }
 
 function slicesDiffer({ estimates }: StudyRow, metrics: readonly SliceMetric[]): boolean {
-  return [...groupBy(metrics, ({ metric }) => metric)].some(([quantity, slices]) => {
+  return [...Map.groupBy(metrics, ({ metric }) => metric)].some(([quantity, slices]) => {
     const values = slices.flatMap(({ name }) => estimates[name] ?? []);
     const means = values.map(({ mean }) => (quantity === 'uptime' ? 100 - mean : mean));
     const overlap = values.every(({ low }) => values.every(({ high }) => low <= high));

@@ -4,7 +4,6 @@ import { ReachRecord } from '../../../harness/reach/reach-record.js';
 import { disabledBugOfRun } from '../../../harness/check/disabled-bug.js';
 import type { ScenarioRun } from '../../../harness/index.js';
 import type { RunReport } from './reports.js';
-import { groupBy } from '../../../base/maps.js';
 import { TIMED_OUT } from '../../../engine/operations/is-served.js';
 import { errorKey, oneLine } from '../../../harness/wording/warning-text.js';
 import { isPrecondition } from '../../../harness/check/checks-nothing.js';
@@ -51,7 +50,7 @@ function commonErrors({ result }: ScenarioRun): NonNullable<RunReport['errors']>
   const errors = result.history.flatMap(({ type, error = TIMED_OUT }) =>
     type === 'info' && error !== TIMED_OUT ? error : [],
   );
-  return Array.from(groupBy(errors, errorKey).values(), (alike) => ({
+  return Array.from(Map.groupBy(errors, errorKey).values(), (alike) => ({
     error: oneLine(alike[0]!),
     operations: alike.length,
   }))

@@ -1,5 +1,4 @@
 import { sameValue } from '../../../checkers/values.js';
-import { groupBy } from '../../../base/maps.js';
 import type { MessageLeg } from './messages.js';
 import { contentOf, perRun } from './protocol-views.js';
 import type { RunModel } from './run-model.js';
@@ -7,7 +6,7 @@ import type { RunModel } from './run-model.js';
 const cacheOf = perRun(() => new Map<MessageLeg, readonly MessageLeg[]>());
 
 /** Groups messages by the step that sent them, which for a duplicate is the step that sent its original. */
-const legsByStepOf = perRun((model) => groupBy(model.messages.legs, (leg) => stepOf(model, leg)));
+const legsByStepOf = perRun((model) => Map.groupBy(model.messages.legs, (leg) => stepOf(model, leg)));
 
 function stepOf({ events, messages }: RunModel, { msg, sentAt }: MessageLeg): number {
   return events[messages.sends.get(msg) ?? sentAt]!.cause;

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import { formatPlain } from '../../../engine/content/format-plain.js';
 import { plainEquals, type Plain, type TraceEvent } from '../../../engine/index.js';
 import { changesBetween, formatPath, valueAt } from '../../../engine/trace/changes.js';
@@ -25,7 +24,7 @@ export function firstDifference(one: readonly TraceEvent[], other: readonly Trac
 
 /** Lists the events of a run from its first difference on, and marks those that the other run does not have. */
 export function linesFrom(model: RunModel, other: RunModel, first: number): LogLine[] {
-  const unmatched = groupBy(eventLines(other, first), ({ text }) => text);
+  const unmatched = Map.groupBy(eventLines(other, first), ({ text }) => text);
   return eventLines(model, first).map((line) => ({
     ...line,
     isDistinct: unmatched.get(line.text)?.pop() === undefined && line.at > first,

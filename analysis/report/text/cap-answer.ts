@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import { nameList } from '../../../harness/wording/name-list.js';
 import type { CapRow } from '../json/cap-report.js';
 import { CLASSES, WITHOUT_FAULTS } from './cap-legend.js';
@@ -67,7 +66,7 @@ export function termSentences(rows: readonly Classified[]): string[] {
   const about = (isMeant: (row: Classified) => boolean, sentence: (names: string) => string): string[] =>
     rows.some(isMeant) ? [sentence(namesOf(rows.filter(isMeant)))] : [];
   const services = Array.from(
-    groupBy(rows, ({ service }) => service),
+    Map.groupBy(rows, ({ service }) => service),
     ([service, some]) => `${service} (${namesOf(some)})`,
   );
   const isLinearized = ({ kind }: Classified): boolean => kind === 'store' || kind === 'one-shot';
@@ -104,7 +103,7 @@ export function classSentences(rows: readonly Classified[]): string[] {
 /** Returns the footnotes of the rows whose service differs between the partitions. */
 export function exceptionSentences(rows: readonly Classified[], all: readonly Classified[] = rows): string[] {
   const withExceptions = rows.filter((row) => exceptionsOf(row).length > 0);
-  const groups = [...groupBy(withExceptions, (row) => exceptionsOf(row).join('; '))];
+  const groups = [...Map.groupBy(withExceptions, (row) => exceptionsOf(row).join('; '))];
   const firstHeldBack = groups.findIndex(([, some]) => some.some(isHeldBackByMinority));
   return groups.map(
     ([clauses, some], i) => `* ${storesText(some, all)}: ${clauses}.${i === firstHeldBack ? ` ${ONE_WAY_CAUSE}` : ''}`,
@@ -114,7 +113,7 @@ export function exceptionSentences(rows: readonly Classified[], all: readonly Cl
 /** Returns one sentence for each way in which the stores behave without faults. */
 export function faultFreeSentences(rows: readonly CapRow[]): string[] {
   return Array.from(
-    groupBy(rows, (row) => row.else.class),
+    Map.groupBy(rows, (row) => row.else.class),
     ([name, some]) => `${storesText(some, rows)}: ${WITHOUT_FAULTS[name]}.`,
   );
 }
@@ -123,7 +122,7 @@ export function faultFreeSentences(rows: readonly CapRow[]): string[] {
 function storesText(some: readonly Classified[], all: readonly Classified[]): string {
   const configurations = (rows: readonly Classified[]): string => rows.map((row) => row.configuration).join('; ');
   const names = Array.from(
-    groupBy(some, ({ store }) => store),
+    Map.groupBy(some, ({ store }) => store),
     ([store, own]) => {
       const others = all.filter((row) => row.store === store && !own.includes(row));
       if (others.length === 0) return store;

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import { nameList } from '../../../harness/wording/name-list.js';
 import { percentAnswered, type Availability } from '../../../scenarios/cap/availability.js';
 import { EACH_ALONE, hasMinority } from '../../../scenarios/cap/cuts.js';
@@ -83,7 +82,7 @@ function sideName(row: Classified, side: number): string {
 export function exceptionsOf(row: Classified): string[] {
   const exceptions = [0, 1].flatMap((side) =>
     Array.from(
-      groupBy(unusualCuts(row, side), ({ amount }) => amount),
+      Map.groupBy(unusualCuts(row, side), ({ amount }) => amount),
       ([amount, alike]) => ({
         where: partitionsText(alike.map(({ cut }) => cut)),
         what: `the ${sideName(row, side)} ${serviceText(row, amount)}`,
@@ -91,7 +90,7 @@ export function exceptionsOf(row: Classified): string[] {
     ),
   );
   return Array.from(
-    groupBy(exceptions, ({ where }) => where),
+    Map.groupBy(exceptions, ({ where }) => where),
     ([where, alike]) => `${where}, ${alike.map(({ what }) => what).join(' and ')}`,
   );
 }

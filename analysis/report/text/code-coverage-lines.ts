@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import type { CoverageReport } from '../json/fields.js';
 import { label, many, prose, wrapped } from './layout.js';
 import type { Terminal } from './terminal.js';
@@ -17,7 +16,7 @@ export function codeCoverageLines(coverage: CoverageReport | undefined, runs: nu
     return prose('coverage', 'none: it is measured only for your own JavaScript and TypeScript files', terminal);
   const measured = coverage.runs < runs ? `, measured in ${coverage.runs} of ${many(runs, 'run')}` : '';
   const totals = `${functions.ran} of ${many(functions.total, 'function')} and ${branches.ran} of ${branches.total} branches`;
-  const branchPlaces = Array.from(groupBy(missedBranches, ({ file }) => file)).flatMap(([file, arms]) =>
+  const branchPlaces = Array.from(Map.groupBy(missedBranches, ({ file }) => file)).flatMap(([file, arms]) =>
     [...new Set(arms.map(({ line }) => line))].map((line, i) => (i === 0 ? `${file}:${line}` : `${line}`)),
   );
   const functionPlaces = missedFunctions.map(({ file, line, name }) => `${name} (${file}:${line})`);

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import type { NotChecked } from '../../../engine/index.js';
 import type { UntriedAssumption } from '../../../harness/reach/assumptions-reach.js';
 import type { GapSubject } from '../../../harness/reach/gaps.js';
@@ -28,7 +27,7 @@ export function checkedLines(checked: readonly string[], terminal: Terminal): st
 }
 
 export function uncheckedLines(notChecked: readonly NotChecked[], terminal: Terminal): string[] {
-  return [...groupBy(notChecked, ({ reason }) => reason)].flatMap(([reason, checks], i) =>
+  return [...Map.groupBy(notChecked, ({ reason }) => reason)].flatMap(([reason, checks], i) =>
     prose(i === 0 ? 'not checked' : '', `${checks.map(({ check }) => check).join(', ')}: ${reason}`, terminal),
   );
 }

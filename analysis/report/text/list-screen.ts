@@ -1,5 +1,4 @@
 import { columnsOf, paddedEnd } from '../../../base/terminal-width.js';
-import { groupBy } from '../../../base/maps.js';
 import type { AnyProtocol } from '../../../engine/index.js';
 import { isBugScenario } from '../planted-bug.js';
 import type { Listing } from '../json/reports.js';
@@ -29,7 +28,7 @@ export function listScreen(listing: Listing, text: string, judges: Listing['mode
 type Scenarios = Listing['scenarios'];
 
 function byProtocol(scenarios: Scenarios): [protocol: string, Scenarios][] {
-  return [...groupBy(scenarios, (scenario) => scenario.protocol)];
+  return [...Map.groupBy(scenarios, (scenario) => scenario.protocol)];
 }
 
 export interface CatalogueOverview {

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import { UsageError, type HostServices, type Micros } from '../../../engine/index.js';
 import { ms } from '../../../engine/time.js';
 import {
@@ -48,7 +47,7 @@ export function restartPoints(scenario: Scenario, repro: PlannedRepro, host: Hos
   const nodes = fallibleNodesOf(run.scenario);
   const steps = stepsIn(run.result.trace!).filter(({ event }) => nodes.includes(event.node!));
   const changing = steps.filter(({ event }) => event.time >= Math.min(...times) && (event.changes ?? []).length > 0);
-  const byHandler = [...groupBy(changing, ({ event }) => `${event.node} ${event.kind} ${event.name}`).values()];
+  const byHandler = [...Map.groupBy(changing, ({ event }) => `${event.node} ${event.kind} ${event.name}`).values()];
   const mayHold = allowsAdded(scenario, plan, 'link', 2);
   const nextMessage = ({ event }: Step): Step['received'] =>
     steps.find(

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import { keyName, usualArguments } from '../../../engine/clients/workload.js';
 import { ms, type HostServices, type Micros, type Plain, type ScriptedOperation } from '../../../engine/index.js';
 import { isPlainRecord } from '../../../engine/operations/operation-value.js';
@@ -46,7 +45,7 @@ export function changeableRequests(scenario: Scenario, repro: Repro, host: HostS
   if (forms === null || plan.script.some(({ request }) => !Object.hasOwn(forms, request))) return null;
   if (plan.script.every(({ request }) => Object.keys(forms[request]!.choices).length === 0)) return null;
   const { operations } = executeRepro(scenario, repro, { host, ...PURPOSE.observation }).result;
-  const sent = groupBy(operations, ({ client }) => client);
+  const sent = Map.groupBy(operations, ({ client }) => client);
   const script = plan.script.map((saved) => ({ ...saved, at: sent.get(saved.client)?.shift()?.at ?? saved.at }));
   // Other arguments may lead to a node that the saved requests do not need.
   const nodes = Array.isArray(input.nodes) ? { nodes: input.nodes } : {};

@@ -1,4 +1,4 @@
-import { definedFields, groupBy } from '../../../base/maps.js';
+import { definedFields } from '../../../base/maps.js';
 import { FINDING_KINDS, isMinorProperty } from '../../../harness/search-entry.js';
 import type { ExaminedFailure } from '../../diagnosis/causes/failures-in-run.js';
 import { haveSameCause, type Signature, type SignedFailure } from '../../diagnosis/causes/signature.js';
@@ -26,7 +26,7 @@ const MESSAGES_MAX = 5;
 export function byCause<Failure extends GroupedFailure>(
   failures: readonly Failure[],
 ): (readonly [Failure, ...Failure[]])[] {
-  const causes = groupBy(failures, campaignCause);
+  const causes = Map.groupBy(failures, campaignCause);
   return [...causes.values()] as [Failure, ...Failure[]][];
 }
 
@@ -79,7 +79,7 @@ export function failuresToExamine(failures: readonly SeedOutcome[]): SeedOutcome
   // An endless election and an endless loop of snapshots have the same message, but different traffic.
   const stalls = candidates.filter(({ stallTraffic }) => stallTraffic !== undefined);
   const firstStalls = Array.from(
-    groupBy(stalls, ({ stallTraffic }) => stallTraffic!.join()).values(),
+    Map.groupBy(stalls, ({ stallTraffic }) => stallTraffic!.join()).values(),
     ([first]) => first!,
   );
   let events = 0;

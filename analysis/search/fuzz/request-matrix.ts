@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import { compareText } from '../../../checkers/values.js';
 import { CELL_STATUSES, FINDING_KINDS } from '../../../harness/search-entry.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
@@ -45,7 +44,7 @@ export function worstFirst(a: CellRun, b: CellRun): number {
 
 /** The sum does not depend on the order of the seeds, so shards add up to the matrix of a single campaign. */
 export function addedMatrices(sum: RequestMatrix | undefined, { requests, cells }: RequestMatrix): RequestMatrix {
-  const groups = [...groupBy([...(sum?.cells ?? []), ...cells], cellKey)].sort(([a], [b]) => compareText(a, b));
+  const groups = [...Map.groupBy([...(sum?.cells ?? []), ...cells], cellKey)].sort(([a], [b]) => compareText(a, b));
   return { requests, cells: groups.map(([, same]) => same.reduce(addedCells)) };
 }
 

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import type { NodeId, World } from '../../../engine/index.js';
 import type { PlanRandom } from '../../../harness/search-entry.js';
 import { isContainer, valuesAt, withValueAt, type StatePath } from './state-path.js';
@@ -29,7 +28,7 @@ export function withAlteredField(altered: AlteredNodes, reads: readonly Read[], 
   const { random, world } = donors;
   const ofState = reads.filter(({ path }) => path.length > 1 && path[0] !== 'options');
   if (ofState.length === 0) return altered;
-  const read = random.pick(random.pick([...groupBy(ofState, ({ pattern }) => pattern.join('.')).values()]));
+  const read = random.pick(random.pick([...Map.groupBy(ofState, ({ pattern }) => pattern.join('.')).values()]));
   const value = drawValue(read, donors);
   // A write is lost only if no replica has it, so some alterations affect all nodes.
   const victims = random.chance(0.15) ? world.nodes.map(({ id }) => id) : [read.node];

@@ -1,4 +1,4 @@
-import { append, groupBy } from '../../../base/maps.js';
+import { append } from '../../../base/maps.js';
 import type { Value } from '../../../engine/history.js';
 import type { Operation } from '../../history/operation.js';
 import type { AnyModel } from '../../models/model.js';
@@ -14,7 +14,7 @@ import { canonical } from '../../values.js';
 export function orderOfLists(model: AnyModel, operations: readonly Operation[]): Map<number, number[]> {
   const after = new Map<number, number[]>();
   const possible = operations.filter(({ outcome }) => outcome !== 'failed');
-  for (const ofKey of groupBy(possible, ({ key }) => canonical(key)).values()) {
+  for (const ofKey of Map.groupBy(possible, ({ key }) => canonical(key)).values()) {
     const list = listHistory(model, ofKey);
     if (list === undefined) continue;
     const { appends, reads } = list;

@@ -1,6 +1,5 @@
 import type { BudgetMeter } from '../../budget.js';
 import type { Operation } from '../../history/operation.js';
-import { groupBy } from '../../../base/maps.js';
 import { counts, isPure, type AnyModel } from '../../models/model.js';
 import { canonical } from '../../values.js';
 import { SequentialSearch, type TotalOrderResult } from './sequential-search.js';
@@ -45,5 +44,5 @@ export function sequentialOrder(
 
 /** Groups the operations by key, smallest group first. */
 function groupByKey(all: readonly Operation[]): Operation[][] {
-  return [...groupBy(all, (operation) => canonical(operation.key)).values()].sort((a, b) => a.length - b.length);
+  return [...Map.groupBy(all, (operation) => canonical(operation.key)).values()].sort((a, b) => a.length - b.length);
 }

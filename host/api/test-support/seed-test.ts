@@ -17,7 +17,6 @@ import { simulateFailure } from './simulate.js';
 import { testConsole } from '../../../base/node/realm-bridge.js';
 import type { SeedOutcome } from '../../../analysis/search/index.js';
 import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
-import { withLighterOptimizer } from './lighter-optimizer.js';
 import { findFailurePerNode } from './modules-test.js';
 import { refuseIdleSettings } from '../../../harness/check/refuse-idle-settings.js';
 import { expectPassed } from './expect-passed.js';
@@ -54,7 +53,7 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
   const file = seedsFile === undefined ? null : new SeedsFile(seedsFile);
   const runs = runsOf(scenario, options, file);
   refuseIdleSettings(scenario);
-  const shared = await withLighterOptimizer(() => findFailure(runs, bug));
+  const shared = await findFailure(runs, bug);
   const perNode = 'checks' in shared ? await findFailurePerNode(scenario, runs, bug) : {};
   const found = perNode.failure ?? shared;
   if ('checks' in found) {

@@ -51,7 +51,7 @@ function readMap(script: string): BundleMap | null {
     const json = existsSync(file) ? readFileSync(file) : publishedMap(script);
     const payload = JSON.parse(json.toString()) as SourceMapPayload;
     const { sources, sourcesContent } = payload as Pick<SourceMapPayload, 'sources'> & Partial<SourceMapPayload>;
-    const texts = new Map(sources.map((source, i) => [source, sourcesContent?.[i] ?? undefined]));
+    const texts = new Map(sources.map((source, i) => [source ?? '', sourcesContent?.[i] ?? undefined]));
     return { positions: new SourceMap(payload), texts };
   } catch {
     // Without a usable map, the position in the script is still correct.

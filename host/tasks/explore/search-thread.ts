@@ -48,7 +48,7 @@ export class SearchThread {
       ({ heapBytes: this.heapBytes, isHeapFull: this.isHeapFull } = reply);
       this.pending?.resolve(reply.result);
     });
-    this.worker.on('error', (error) => this.fail(this.explain(error)));
+    this.worker.on('error', (error: Error) => this.fail(this.explain(error)));
     this.worker.on('exit', (status) => this.fail(new WorkerFailure(`a search worker exited with status ${status}`, 0)));
     this.watchdog = this.startWatchdog(data.source.target, threadCount, signal);
   }

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import { configurationText } from '../../../analysis/report/html/configuration-text.js';
 import type { FigureRow, FigureTable } from '../../../analysis/report/html/figure-table.js';
 import { csvLine } from '../../../analysis/report/csv.js';
@@ -23,7 +22,7 @@ export function sumUpFigures(study: Study, measured: readonly Measured[]): reado
     const runs = group.flatMap(({ experiment }) => (experiment === undefined ? [] : [experiment]));
     const [first] = runs;
     const ofAllRuns = runs.flatMap(({ figures }) => figures);
-    const byName = groupBy(ofAllRuns, (figure) => figure.name);
+    const byName = Map.groupBy(ofAllRuns, (figure) => figure.name);
     return {
       name: configurationText(configuration),
       source: first?.source ?? '',

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import { counted } from '../../../checkers/values.js';
 import { formatLongDuration } from '../../../engine/time.js';
 import { mean, sumOf } from '../../../harness/statistics.js';
@@ -118,7 +117,7 @@ export function serviceWarnings(
       .filter(({ text }) => text !== null);
     if (found.length === 0) return [];
     const texts = Array.from(
-      groupBy(found, ({ text }) => text),
+      Map.groupBy(found, ({ text }) => text),
       ([text, same]) =>
         same.length > 1 && same.length === groups.length
           ? `In every configuration, ${text}`
@@ -162,7 +161,7 @@ const UNEVEN_MIN = 0.1;
 
 function findUnevenService(runs: readonly ServiceRun[], { estimates }: Configured): string | null {
   const slices = runs.flatMap((run) => run.slices ?? []).filter(({ values }) => 'uptime' in values);
-  const texts = [...groupBy(slices, ({ by }) => by).values()].flatMap((comparable) => {
+  const texts = [...Map.groupBy(slices, ({ by }) => by).values()].flatMap((comparable) => {
     const labels = new Set(comparable.map(({ label }) => label));
     const means = Array.from(labels, (label) => ({ label, uptime: (estimates[`uptime ${label}`]?.mean ?? 0) / 100 }));
     const worst = means.reduce((a, b) => (b.uptime < a.uptime ? b : a));

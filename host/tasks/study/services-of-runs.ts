@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import type { Period } from '../../../harness/load/service-sample.js';
 import { periodClustersOf } from '../../../harness/timeline/periods.js';
 import type { Lane } from '../../../analysis/report/html/plots/timeline-plot.js';
@@ -35,7 +34,7 @@ export function servicesOfRuns(
       outageLengths: outageLengths(replay, group),
       latencies: pooledLatencies(weights),
       sites: Array.from(
-        groupBy(sorted, ({ leaderSite }) => leaderSite),
+        Map.groupBy(sorted, ({ leaderSite }) => leaderSite),
         ([leaderSite, own]) => ({
           leaderSite,
           distributions: own.map(({ label }) => ({ label, samples: pooledLatencies(weights, label) })),

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import { isServed } from '../../../engine/operations/is-served.js';
 import type { History, HistoryEvent, Micros } from '../../../engine/index.js';
 import { isOverloaded } from '../../../harness/timeline/overload.js';
@@ -93,7 +92,7 @@ export class StartUp {
   private groupEnds(): { readonly answered: Micros; readonly drained: Micros }[] {
     const { firstLoadChangeAt, isRecurring } = this.rules;
     const constantUntil = Math.min(this.firstChangeAt, firstLoadChangeAt);
-    return [...groupBy(this.held ?? [], ({ group }) => group).values()].flatMap((events) => {
+    return [...Map.groupBy(this.held ?? [], ({ group }) => group).values()].flatMap((events) => {
       const history = events.map(({ event }) => event);
       const answered = this.answeredAt(history);
       if (answered === undefined) return [];
@@ -133,7 +132,7 @@ function eventsAfter(events: readonly ClientEvent[], end: Micros, isInterrupted:
     else pending.delete(noted.event.process);
   }
   const later = events.filter(({ event }) => event.time > end);
-  const byProcess = groupBy(later, ({ event }) => event.process);
+  const byProcess = Map.groupBy(later, ({ event }) => event.process);
   const invocations = Array.from(pending, ([process, noted]) => {
     const completion = byProcess.get(process)?.[0]?.event;
     const isOrdinary = !isInterrupted && completion !== undefined && isServed(completion);

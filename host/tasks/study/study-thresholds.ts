@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import { formatLongDuration } from '../../../engine/time.js';
 import type { OutageThresholds } from '../../../harness/timeline/fault-free-thresholds.js';
 import { configurationText } from '../../../analysis/report/html/configuration-text.js';
@@ -30,7 +29,7 @@ export async function ownThresholds(study: Study, task: Task): Promise<OwnThresh
     });
     return thresholds === null ? undefined : { configuration, ...thresholds };
   });
-  const byConfiguration = groupBy(found, ({ configuration }) => configuration);
+  const byConfiguration = Map.groupBy(found, ({ configuration }) => configuration);
   return new Map(Array.from(byConfiguration, ([configuration, own]) => [configuration, longestOf(own)]));
 }
 

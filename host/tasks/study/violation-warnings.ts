@@ -1,5 +1,4 @@
 import { counted } from '../../../checkers/values.js';
-import { groupBy } from '../../../base/maps.js';
 import { configurationText } from '../../../analysis/report/html/configuration-text.js';
 import type { ServiceWarning } from '../../../analysis/report/json/study-report.js';
 import { someOf, type Measured } from './measured.js';
@@ -13,7 +12,7 @@ export function violationWarnings(study: Study, measured: readonly Measured[]): 
     skipsSteady && outageAfter !== undefined ? ', but `run` has no `outageAfter`, and may skip other periods' : '';
   const violating = measured.filter(({ violated }) => violated !== undefined);
   return Array.from(
-    groupBy(violating, ({ violated }) => violated),
+    Map.groupBy(violating, ({ violated }) => violated),
     ([property, runs]) => {
       const first = runs[0]!;
       const configurations = [...new Set(runs.map(nameOf))];

@@ -27,8 +27,7 @@ export class CodeCache {
   static open(folder: string): CodeCache | undefined {
     const user = process.getuid?.();
     try {
-      // Node 22 before 22.2 lacks `crc32`.
-      if (typeof crc32 !== 'function' || statSync(dirname(folder)).uid !== user) return undefined;
+      if (statSync(dirname(folder)).uid !== user) return undefined;
       mkdirSync(folder, { recursive: true, mode: 0o700 });
       accessSync(folder, constants.W_OK);
       const stats = lstatSync(folder);

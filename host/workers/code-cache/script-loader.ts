@@ -16,8 +16,8 @@ type ScriptLines = Readonly<Record<string, Readonly<Record<number, string>>>>;
 
 /** The offsets of the hash of V8's flags, in the header of stored bytecode (`SerializedCodeData`). */
 const FLAG_HASH = { start: 12, end: 16 };
-/** The versions of Node that are known to have that header. */
-const KNOWN_NODES = [20, 22, 24, 26];
+/** The version of Node that is known to have that header. */
+const KNOWN_NODE = 26;
 
 /**
  * Loads the bundle's ES modules as scripts, because only a script lets V8 cache the functions that it has compiled
@@ -105,7 +105,7 @@ function openCache(): CodeCache | undefined {
 
 /** Returns undefined if there is no usable cache, because Node's own loader is then faster. */
 export function openLoader(command: string): ScriptLoader | undefined {
-  const cache = KNOWN_NODES.includes(parseInt(process.versions.node)) ? openCache() : undefined;
+  const cache = parseInt(process.versions.node) === KNOWN_NODE ? openCache() : undefined;
   return cache && new ScriptLoader(cache, command);
 }
 

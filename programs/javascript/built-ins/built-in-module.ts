@@ -1,12 +1,11 @@
-import { createRequire } from 'node:module';
 import { outsideProcess, type SimulatedProcess } from '../process/simulated-process.js';
 
 /** Simulated versions of Node's modules, by name without `node:`. Each process calls a factory at most once. */
 export type BuiltInModules = Readonly<Record<string, (process: SimulatedProcess) => object>>;
 
 // Unlike `require`, this runs none of the host's module hooks, which would then act in the middle of a step. Those of
-// vitest replace `process.nextTick`. Node 21 and the first releases of 22 lack it.
-const load = (process as Partial<NodeJS.Process>).getBuiltinModule ?? createRequire(import.meta.url);
+// vitest replace `process.nextTick`.
+const load = process.getBuiltinModule;
 
 /** Returns one of Node's real modules. Whatever the module starts while it loads belongs to no process. */
 export function realModule<T = object>(name: string): T {

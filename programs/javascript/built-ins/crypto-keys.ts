@@ -1,8 +1,13 @@
-import crypto, { type KeyObject, type KeyPairKeyObjectResult } from 'node:crypto';
+import crypto, { type KeyObject } from 'node:crypto';
 import { patchFunction, refuseFunction, type Patch } from '../globals/patch.js';
 import { randomBytes } from '../globals/randomness.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { exportEncryptedKey, generateRsaKey } from './rsa-keys.js';
+
+interface KeyPair {
+  readonly publicKey: KeyObject;
+  readonly privateKey: KeyObject;
+}
 
 // OpenSSL has a random generator of its own, which cannot be seeded. Operations that use it would differ between runs.
 
@@ -15,20 +20,15 @@ const PKCS8_PREFIXES: Readonly<Record<string, string>> = {
 };
 
 /** @param api the name of the function that the program called */
-export function generateKeyPair(
-  process: SimulatedProcess,
-  api: string,
-  type: string,
-  options?: object,
-): KeyPairKeyObjectResult {
-  if (type === 'rsa') return pairOf(generateRsaKey(process, options as crypto.RSAKeyPairKeyObjectOptions));
+export function generateKeyPair(process: SimulatedProcess, api: string, type: string, options?: object): KeyPair {
+  if (type === 'rsa') return pairOf(generateRsaKey(process, options as crypto.RSAKeyPairOptions));
   const prefix = PKCS8_PREFIXES[type.toLowerCase()];
   if (prefix === undefined) throw process.refuse(`${api} for ${type} keys`, KEY_ADVICE);
   const key = Buffer.concat([Buffer.from(prefix, 'hex'), randomBytes(process, 32)]);
   return pairOf(crypto.createPrivateKey({ key, format: 'der', type: 'pkcs8' }));
 }
 
-function pairOf(privateKey: KeyObject): KeyPairKeyObjectResult {
+function pairOf(privateKey: KeyObject): KeyPair {
   return { publicKey: crypto.createPublicKey(privateKey), privateKey };
 }
 
@@ -68,7 +68,7 @@ export function cryptoKeyPatches(): Patch[] {
     }),
     patchFunction(privateKeys, 'export', ({ process, self, original }, ...args) => {
       const exported: unknown = original.apply(self, args);
-      const options = args[0] as crypto.KeyExportOptions<'pem' | 'der'>;
+      const options = args[0] as crypto.PrivateKeyExportOptions;
       const isEncrypted = options.cipher && ['pem', 'der'].includes(options.format);
       return isEncrypted ? exportEncryptedKey(process, self as KeyObject, options) : exported;
     }),

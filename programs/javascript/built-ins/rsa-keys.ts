@@ -1,6 +1,6 @@
 // OpenSSL's randomness cannot be seeded, so node-forge generates RSA keys and encrypts private keys.
 
-import crypto, { type KeyExportOptions, type KeyObject, type RSAKeyPairKeyObjectOptions } from 'node:crypto';
+import crypto, { type KeyObject, type PrivateKeyExportOptions, type RSAKeyPairOptions } from 'node:crypto';
 import type * as Forge from 'node-forge';
 import { randomBytes, seededSource } from '../globals/randomness.js';
 import { cachedHash } from '../hashing/hash-cache.js';
@@ -18,7 +18,7 @@ const CIPHERS: Readonly<Record<string, Forge.pki.EncryptionOptions['algorithm']>
 };
 
 /** The search for primes is as slow as a password hash, so it starts from a salt, and its result is cached. */
-export function generateRsaKey(process: SimulatedProcess, options: RSAKeyPairKeyObjectOptions): KeyObject {
+export function generateRsaKey(process: SimulatedProcess, options: RSAKeyPairOptions): KeyObject {
   const [bits, e] = [options?.modulusLength, options?.publicExponent ?? 65_537];
   // Node throws its own error for these options.
   if (bits !== bits >>> 0 || bits < MODULUS_BITS_MIN || e !== e % 2 ** 26 || e < 3 || e % 2 !== 1) {
@@ -35,13 +35,15 @@ export function generateRsaKey(process: SimulatedProcess, options: RSAKeyPairKey
 export function exportEncryptedKey(
   process: SimulatedProcess,
   key: KeyObject,
-  { type, format, cipher, passphrase = '' }: KeyExportOptions<'pem' | 'der'>,
+  { type, format, cipher, passphrase = '' }: PrivateKeyExportOptions,
 ): string | Buffer {
   const algorithm = CIPHERS[crypto.getCipherInfo(cipher!)!.name];
   if (algorithm === undefined || type === 'sec1')
     throw process.refuse(`a ${type} key that is encrypted with ${cipher}`, 'use pkcs8 and aes-256-cbc');
   // With 3DES, PKCS #8 derives its secret from characters rather than from bytes.
-  const password = Buffer.from(passphrase).toString(type === 'pkcs8' && algorithm === '3des' ? 'utf8' : 'latin1');
+  const password = Buffer.from(passphrase as string | Buffer).toString(
+    type === 'pkcs8' && algorithm === '3des' ? 'utf8' : 'latin1',
+  );
   const exported = withForge(randomBytes(process, SEED_BYTES), ({ asn1, pki }) => {
     const plain = asn1.fromDer(key.export({ type, format: 'der' }).toString('latin1'));
     if (type === 'pkcs1')

@@ -10,7 +10,7 @@ import { refusedMembers } from './module-copy.js';
 
 type Key = webcrypto.CryptoKey;
 type Usage = webcrypto.KeyUsage;
-type Data = webcrypto.BufferSource;
+type Data = NodeJS.BufferSource;
 type Format = 'raw' | 'spki' | 'pkcs8';
 
 /** The parameters of all algorithms. Each algorithm reads only its own. */
@@ -76,7 +76,7 @@ function subtleCrypto(process: SimulatedProcess): object {
     deriveBits: (named: Named, key: Key, bits?: number) => toArrayBuffer(derive(open(named, key, 'deriveBits'), bits)),
     deriveKey: (named: Named, key: Key, derived: Algorithm, isExtractable: boolean, usages: Usage[]) => {
       const bytes = derive(open(named, key, 'deriveKey'), secretBits(derived));
-      return crypto.subtle.importKey('raw', bytes, derived, isExtractable, usages);
+      return crypto.subtle.importKey('raw', toArrayBuffer(bytes), derived, isExtractable, usages);
     },
     generateKey: (named: Named, isExtractable: boolean, usages: Usage[]) =>
       generateKey(process, algorithmOf(named), isExtractable, usages),
@@ -107,7 +107,7 @@ function hashName(named: Named): string {
   throw new DOMException('Unrecognized algorithm name', 'NotSupportedError');
 }
 
-function toArrayBuffer(bytes: Uint8Array): ArrayBufferLike {
+function toArrayBuffer(bytes: Uint8Array): ArrayBuffer {
   return new Uint8Array(bytes).buffer;
 }
 
@@ -180,7 +180,8 @@ function secretBits({ length, hash }: Partial<Algorithm>): number | undefined {
 async function generateKey(process: SimulatedProcess, algorithm: Algorithm, isExtractable: boolean, usages: Usage[]) {
   const { subtle } = crypto;
   if (/^(HMAC|AES-)/.test(algorithm.name)) {
-    return subtle.importKey('raw', randomBytes(process, secretBits(algorithm)! / 8), algorithm, isExtractable, usages);
+    const secret = toArrayBuffer(randomBytes(process, secretBits(algorithm)! / 8));
+    return subtle.importKey('raw', secret, algorithm, isExtractable, usages);
   }
   const pair = generateKeyPair(process, 'crypto.subtle.generateKey', algorithm.name);
   const load = (key: KeyObject, type: 'spki' | 'pkcs8'): Promise<Key> => {

@@ -147,7 +147,7 @@ function becomeWorker(process: SimulatedProcess, id: number, ports: SharedPorts)
   const leave = (): void => {
     worker.exitedAfterDisconnect = true;
     notify(worker, { act: 'leaving' });
-    if (self.connected) self.disconnect();
+    if (self.connected) self.disconnect?.();
   };
   worker.state = 'online';
   worker.destroy = () => {

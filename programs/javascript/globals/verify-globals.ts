@@ -21,8 +21,7 @@ export function verifyGlobals(): void {
   throw new UsageError(
     'real-globals',
     `programs cannot be simulated here, because they would get the real ${real.join(', ')}`,
-    "do not freeze or redeclare these globals. In Jest or a vm pool of vitest, use the environment 'node' and " +
-      'Node 20.19, 22.12 or newer',
+    "do not freeze or redeclare these globals. In Jest or a vm pool of vitest, use the environment 'node'",
   );
 }
 

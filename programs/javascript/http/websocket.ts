@@ -113,7 +113,7 @@ export class WebSocket extends EventTarget {
     this.#fire(new Event('open'));
     // Code that awaits the event `open` must be able to add its listeners before the first message.
     if (head.length > 0) socket.unshift(head);
-    setImmediate(() => socket.on('data', (chunk) => this.#receive(chunk)));
+    setImmediate(() => socket.on('data', (chunk: Buffer) => this.#receive(chunk)));
   }
 
   #receive(chunk: Buffer): void {

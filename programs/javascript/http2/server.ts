@@ -55,7 +55,7 @@ export function createSecureServer(environment: Environment, given: unknown, onR
     socket.allowHalfOpen = false;
     const negotiate = (bytes: Buffer): void => {
       // Two bytes tell `PRI` from `POST`, `PUT` and `PATCH`.
-      if (bytes.length < 2) return void socket.once('data', (more) => negotiate(Buffer.concat([bytes, more])));
+      if (bytes.length < 2) return void socket.once('data', (more: Buffer) => negotiate(Buffer.concat([bytes, more])));
       const isHttp2 = CLIENT_PREFACE.startsWith(bytes.toString('latin1', 0, CLIENT_PREFACE.length));
       socket.pause().unshift(bytes);
       if (isHttp2 || options.allowHTTP1 === true) socket.off('error', onError);

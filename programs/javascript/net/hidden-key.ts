@@ -11,7 +11,7 @@ export function hiddenKey(owner: object, name: string): symbol {
     key = Object.getOwnPropertySymbols(owner).find(({ description }) => description === name);
     if (key === undefined) {
       const message = `sockets cannot be simulated on Node ${realProcess.version}, whose sockets lack ${name}`;
-      throw new UsageError('node-version', message, 'use Node 20, 22, 24 or 26');
+      throw new UsageError('node-version', message, 'use Node 26');
     }
     keys.set(name, key);
   }

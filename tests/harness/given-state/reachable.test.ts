@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { groupBy } from '../../../base/maps.js';
 import type { Scenario } from '../../../harness/index.js';
 import { withGivenState } from '../../../harness/schema/state/expand-state.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
@@ -99,7 +98,7 @@ describe.each([
   function expectAgreement({ reachable, unreachable }: Enumeration): void {
     expect(reachable.map(rotated).filter((lines) => verdictOn(protocol, lines) !== undefined)).toEqual([]);
     // Most states with several leaders are obviously impossible, and must not hide the misses among the others.
-    const groups = groupBy(unreachable.map(rotated), (lines) => lines.join().match(/leader|proposes/g)?.length);
+    const groups = Map.groupBy(unreachable.map(rotated), (lines) => lines.join().match(/leader|proposes/g)?.length);
     for (const states of groups.values()) {
       const caught = states.filter((lines) => expanded(protocol, lines).data.givenState?.impossibility);
       expect(caught.length / states.length).toBeGreaterThanOrEqual(0.95);
@@ -154,14 +153,14 @@ describe('Raft', () => {
       [...new Set(servers.flatMap(({ log, term, isLeader }) => [...log, ...(isLeader ? [`${term}`] : [])]))]
         .sort()
         .join('');
-    for (const [terms, states] of groupBy(flagged, shownTerms)) {
+    for (const [terms, states] of Map.groupBy(flagged, shownTerms)) {
       const others = raftStates({ ...bounds, hasLeader: (term) => terms.includes(`${term}`) });
       const logsOf = (servers: readonly RaftServer[]): string =>
         servers
           .map(({ log }) => log)
           .sort()
           .join();
-      const byLogs = groupBy(others, logsOf);
+      const byLogs = Map.groupBy(others, logsOf);
       // A follower may have moved on to a later term without any leader.
       const leadsTo = (from: RaftServer, to: RaftServer): boolean =>
         from.log === to.log && (to.isLeader ? from.isLeader && from.term === to.term : from.term <= to.term);

@@ -29,7 +29,7 @@ function node(args: readonly string[], env: object = {}) {
 
 const major = parseInt(process.versions.node);
 
-describe.runIf([20, 24].includes(major))("V8's flags", () => {
+describe.runIf(major === 26)("V8's flags", () => {
   const spy = `const v8 = require('node:v8');
     const set = v8.setFlagsFromString;
     v8.setFlagsFromString = (flag) => { console.log('SET', flag); set(flag); };`;
@@ -54,7 +54,7 @@ describe.runIf([20, 24].includes(major))("V8's flags", () => {
   });
 });
 
-describe.runIf([20, 22, 24, 26].includes(major))('the code cache', () => {
+describe.runIf(major === 26)('the code cache', () => {
   const entries = (): string[] => readdirSync(cache).map((name) => join(cache, name));
 
   it("gives the result of Node's loader, whether it is empty, full or damaged", () => {

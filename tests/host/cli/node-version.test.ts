@@ -15,20 +15,18 @@ function startedBy(version: string): [status: number | null, stderr: string] {
   return [status, stderr];
 }
 
-it.each(['18.20.8', '20.18.3', '21.0.0', '21.6.2'])('Node %s is rejected with a one-line message', (version) =>
+it.each(['20.20.2', '24.16.0', '25.9.0'])('Node %s is rejected with a one-line message', (version) =>
   expect(startedBy(version)).toEqual([
     2,
-    expect.stringMatching(/^splitbrain needs Node 20\.19 .*; this is Node .*\n$/),
+    expect.stringMatching(/^splitbrain needs Node 26 or newer; this is Node .*\n$/),
   ]),
 );
 
-it.each(['20.19.0', '21.7.0', '22.0.0'])('Node %s is accepted', (version) =>
-  expect(startedBy(version)).toEqual([0, '']),
-);
+it.each(['26.0.0', '27.0.0'])('Node %s is accepted', (version) => expect(startedBy(version)).toEqual([0, '']));
 
 it('package.json declares the same versions', () => {
   const { engines } = JSON.parse(readFileSync(new URL('../../../package.json', import.meta.url), 'utf8')) as {
     readonly engines: object;
   };
-  expect(engines).toEqual({ node: '^20.19 || >=21.7' });
+  expect(engines).toEqual({ node: '>=26' });
 });

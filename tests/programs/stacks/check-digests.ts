@@ -1,4 +1,4 @@
-// Runs each network stack, and compares its digest with the stored one. CI does this on every supported Node version.
+// Runs each network stack, and compares its digest with the stored one.
 //
 //   node --import ./tools/register-typescript.js tests/programs/stacks/check-digests.ts [--runs N] [--write] [STACK…]
 

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import { markupOf } from '../../../analysis/report/html/markup.js';
 import { linkBetween } from './documents.js';
 
@@ -147,7 +146,7 @@ type Targets = Readonly<Record<string, string>>;
 /** Returns the targets of each old page, relative to that page. */
 export function movesByPage(): Map<string, Targets> {
   const pageOf = (address: string): string => address.split('#')[0]!;
-  const groups = groupBy(Object.entries(MOVED), ([from]) => pageOf(from));
+  const groups = Map.groupBy(Object.entries(MOVED), ([from]) => pageOf(from));
   return new Map(
     Array.from(groups, ([page, moves]) => [
       page,

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/maps.js';
 import type { TracePart } from '../../../engine/index.js';
 import type { Divide } from './divide.js';
 import { boxAround, boxBetween, centreOf, grid, inset, split, type Box, type Size } from './geometry.js';
@@ -176,7 +175,7 @@ function groupsBySite(
   sites: Topology['sites'],
   sizing: Sizing,
 ): SiteMembers[][] {
-  const bySite = groups.map((group) => [...groupBy(group, (name) => sites.get(name))]);
+  const bySite = groups.map((group) => [...Map.groupBy(group, (name) => sites.get(name))]);
   const isCrowded = sizing.isCompact === true && groups.length > 1 && bySite.some((side) => side.length > 1);
   return isCrowded ? groups.map((group) => [[undefined, group]]) : bySite;
 }

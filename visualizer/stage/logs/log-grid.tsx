@@ -1,6 +1,5 @@
 import type { JSX } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
-import { groupBy } from '../../../base/maps.js';
 import type { FigureCell, FigureRow } from '../../../protocols/parts/figure.js';
 import { hasLogGrid, logGridAt, type GridSection } from '../../../analysis/report/model/log-grid.js';
 import type { ClusterImage } from '../../../analysis/report/model/node-states.js';
@@ -55,7 +54,7 @@ function withSharedLines(section: GridSection, image: ClusterImage): LabelledSec
     const { status, role } = image.get(node) ?? {};
     return section.lines.length > LINES_MAX ? JSON.stringify([status, role?.name, row]) : node;
   };
-  const lines = Array.from(groupBy(section.lines, keyOf).values(), ([first, ...others]) => ({
+  const lines = Array.from(Map.groupBy(section.lines, keyOf).values(), ([first, ...others]) => ({
     ...first!,
     label: others.length === 0 ? first!.node : `${first!.node} +${others.length}`,
   }));

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { applyChanges } from '../../../../engine/index.js';
 import { valueAt } from '../../../../engine/trace/changes.js';
 import { writeFact, type Fact } from './fact.js';
@@ -28,7 +27,7 @@ export function replyInputs(reply: Fact, history: StepHistory, run: RunFacts): F
     return changesReply(history.without(step.before, write)) || changesReply(reset);
   };
   const writes = history.lastWrites(step.node.id, step.event.id, actual.reads);
-  const byField = groupBy(writes, ({ paths }) => paths[0]!.slice(0, 2).join('.'));
+  const byField = Map.groupBy(writes, ({ paths }) => paths[0]!.slice(0, 2).join('.'));
   return Array.from(byField.values(), ([latest]) => latest!)
     .filter((write) => write.step.event.why !== 'first' && isInput(write))
     .slice(0, FIELDS_MAX)

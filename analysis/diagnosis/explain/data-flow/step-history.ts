@@ -1,4 +1,4 @@
-import { append, getOrInsert, groupBy } from '../../../../base/maps.js';
+import { append, getOrInsert } from '../../../../base/maps.js';
 import { partitionPoint } from '../../../../checkers/partition-point.js';
 import { applyChanges, type Micros, type Plain, type TraceEvent, type TraceLog } from '../../../../engine/index.js';
 import { changesBetween, valueAt } from '../../../../engine/trace/changes.js';
@@ -151,16 +151,16 @@ export class StepHistory {
     const visible = [...latest.values()].filter(({ path, event }) =>
       path.every((_, length) => length < 2 || (latest.get(keyOf(path.slice(0, length)))?.event ?? 0) <= event),
     );
-    const recent = [...groupBy(visible, ({ path }) => fieldOf(path)).values()].flatMap((ofField) => {
-      const byEvent = [...groupBy(ofField, ({ event }) => event)].sort(([a], [b]) => b - a);
+    const recent = [...Map.groupBy(visible, ({ path }) => fieldOf(path)).values()].flatMap((ofField) => {
+      const byEvent = [...Map.groupBy(ofField, ({ event }) => event)].sort(([a], [b]) => b - a);
       return byEvent.slice(0, WRITERS_PER_FIELD_MAX).flatMap(([, writes]) => writes);
     });
-    return [...groupBy(recent, ({ event }) => event)]
+    return [...Map.groupBy(recent, ({ event }) => event)]
       .sort(([a], [b]) => b - a)
       .flatMap(([event, writes]) => {
         const [step, keys] = [this.stepAt(event)!, new Set(writes.map(({ path }) => keyOf(path)))];
         const changed = this.changedBy(step).filter((path) => keys.has(keyOf(path)));
-        return [...groupBy(changed, fieldOf).values()].map((paths) => ({ step, paths }));
+        return [...Map.groupBy(changed, fieldOf).values()].map((paths) => ({ step, paths }));
       });
   }
 

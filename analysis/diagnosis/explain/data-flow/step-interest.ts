@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { isTimestamp } from '../words.js';
 import type { Fact } from './fact.js';
 import type { RecordedStep } from './recorded-steps.js';
@@ -37,7 +36,7 @@ export class StepInterest {
     isLiveness: boolean,
   ) {
     const { steps, trace } = history;
-    this.byBehaviour = groupBy(steps, (step) => history.behaviourOf(step));
+    this.byBehaviour = Map.groupBy(steps, (step) => history.behaviourOf(step));
     this.firstRequest = steps.find(isRequest)?.event.id ?? 0;
     this.end = steps.at(-1)?.event.id ?? 1;
     const [fault] = trace.events(['fault']);
@@ -47,7 +46,7 @@ export class StepInterest {
     );
     const novel = isLiveness ? [...this.byBehaviour.values()].filter(([first]) => first!.event.id >= since) : [];
     const repeated = novel
-      .flatMap((same) => [...groupBy(same, ({ node }) => node.id).values()])
+      .flatMap((same) => [...Map.groupBy(same, ({ node }) => node.id).values()])
       .filter(({ length }) => length > 1);
     this.stuck = new Set(
       repeated.map((same) => same.at(-1)!).filter(({ event }) => event.id > LATE_FRACTION * this.end),

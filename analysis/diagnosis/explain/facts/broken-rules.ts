@@ -1,5 +1,4 @@
 import { formatSeconds } from '../../../../base/format-time.js';
-import { groupBy } from '../../../../base/maps.js';
 import type { TraceEvent } from '../../../../engine/index.js';
 import {
   electionRuleOf,
@@ -72,5 +71,8 @@ function secondVote({ node, event }: Occurrence, log: LibrarySteps): Misstep[] {
 function messagesBetween(first: TraceEvent, second: TraceEvent, log: LibrarySteps): TraceEvent[] {
   const between = log.all.filter(({ node, id }) => node === first.node && id > first.id && id < second.id);
   const deliveries = between.filter((step) => step.kind === 'deliver' && !isRequest(step));
-  return Array.from(groupBy(deliveries, ({ name }) => name).values(), ([step]) => step!).slice(0, ERASING_STEPS_MAX);
+  return Array.from(Map.groupBy(deliveries, ({ name }) => name).values(), ([step]) => step!).slice(
+    0,
+    ERASING_STEPS_MAX,
+  );
 }

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { isObject } from '../../../../base/objects.js';
 import { hasFields } from '../../../../engine/content/plain.js';
 import { plainEquals, type Plain } from '../../../../engine/index.js';
@@ -40,5 +39,5 @@ export function firstReceipts(value: Plain, steps: readonly Step[]): Step[] {
   const receipts = steps.filter(
     ({ received, sends }) => contains(received?.body, value) && !sends.some(({ name }) => name === 'reply:redirect'),
   );
-  return Array.from(groupBy(receipts, ({ event }) => event.node).values(), ([first]) => first!);
+  return Array.from(Map.groupBy(receipts, ({ event }) => event.node).values(), ([first]) => first!);
 }

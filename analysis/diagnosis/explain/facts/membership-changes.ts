@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import type { TraceEvent } from '../../../../engine/index.js';
 import { configurationText } from '../../../../engine/protocol/configuration.js';
 import { MEMBERSHIP_MARKS } from '../../../../engine/membership/membership-config.js';
@@ -23,7 +22,9 @@ export function membershipChanges(record: RunRecord): ProvenFact[] {
 /** Returns a closing line with each running node's configuration, if they differ after a change. */
 export function differingConfigurations(record: RunRecord): ChainLink[] {
   const { trace, failed } = record;
-  const groups = groupBy(failed.result.configurations ?? [], ([, configuration]) => configurationText(configuration));
+  const groups = Map.groupBy(failed.result.configurations ?? [], ([, configuration]) =>
+    configurationText(configuration),
+  );
   if (groups.size < 2 || groups.size > CONFIGURATIONS_MAX || acceptedChanges(record).length === 0) return [];
   const parts = Array.from(groups, ([text, holders]) => {
     const names = holders.map(([node]) => node);

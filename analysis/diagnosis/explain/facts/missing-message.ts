@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import type { TraceEvent, TraceLog } from '../../../../engine/index.js';
 import { nodesOf } from '../../../../harness/schema/scenario.js';
 import { isSocketPacket } from '../programs/packet-in-words.js';
@@ -17,7 +16,7 @@ const CAUSES_MAX = 4;
 export function missingMessages({ scenario, trace, steps, last }: RunRecord): ProvenFact[] {
   const nodes = new Set<unknown>(nodesOf(scenario));
   const writes = new Set(steps.filter((step) => writtenBy(step) !== undefined).map(({ event }) => event.id));
-  const arrivals = groupBy(
+  const arrivals = Map.groupBy(
     steps.flatMap(({ received }) => received ?? []),
     routeOf,
   );
@@ -31,7 +30,7 @@ export function missingMessages({ scenario, trace, steps, last }: RunRecord): Pr
       later.id >= send.id && (writeBehind(later, writes, trace) ?? write) === write;
     return arrivals.get(routeOf(send))?.some(makesUp) !== true;
   });
-  const byRoute = groupBy(drops, ({ cause }) => routeOf(trace.event(cause)));
+  const byRoute = Map.groupBy(drops, ({ cause }) => routeOf(trace.event(cause)));
   return [...byRoute.values()].slice(0, MESSAGES_MAX).map(([first]) => ({ witnesses: [{ event: first! }] }));
 }
 

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import type { TraceEvent } from '../../../../engine/index.js';
 import { isInTestHarness } from '../../../../engine/programs/test-properties.js';
 import { positionOf } from '../data-flow/call-site.js';
@@ -23,7 +22,7 @@ export function hangs({ failed }: RunRecord): ProvenFact[] {
 
 /** Returns the lines of the code under test that hold up goroutines when a Go test fails. */
 export function stuckGoroutines({ code, last }: RunRecord): ProvenFact[] {
-  const byKind = groupBy(code?.stuckLines ?? [], ({ kind }) => kind);
+  const byKind = Map.groupBy(code?.stuckLines ?? [], ({ kind }) => kind);
   return STUCK_LINES.flatMap(([kind, says]) =>
     (byKind.get(kind) ?? []).map((line) => factOfLine({ ...positionOf(line), says, event: last })),
   );
@@ -62,7 +61,7 @@ export function interruptedWrites({ code, last, failed, trace, log }: RunRecord)
     const lines = changing.flatMap(({ id }) =>
       code.uses.get(id)!.flatMap(({ use, ...position }) => (use === 'file' ? { ...position, says, event: id } : [])),
     );
-    const byLine = groupBy(lines.toReversed(), ({ file, line }) => `${file}:${line}`);
+    const byLine = Map.groupBy(lines.toReversed(), ({ file, line }) => `${file}:${line}`);
     return Array.from(byLine.values(), ([latest]) => factOfLine(latest!)).slice(0, 2);
   });
 }

@@ -1,4 +1,4 @@
-import { getOrInsert, groupBy } from '../../../../base/maps.js';
+import { getOrInsert } from '../../../../base/maps.js';
 import type { ProbedLine } from '../../../../base/stack-frames.js';
 import type { Focus } from '../data-flow/source-position.js';
 import type { Step } from '../record/run-record.js';
@@ -59,7 +59,7 @@ export class LibraryLines {
 
   /** Joins each step with the completions of its file calls, and adds their lines. */
   fold(all: readonly Step[]): Step[] {
-    return Array.from(groupBy(all, ({ event }) => this.steps.ownerOf(event.id).id).values(), (parts) => {
+    return Array.from(Map.groupBy(all, ({ event }) => this.steps.ownerOf(event.id).id).values(), (parts) => {
       const lines = new Map(parts.flatMap(({ event }) => [...(this.probed.byEvent.get(event.id) ?? [])]));
       return { ...parts[0]!, sends: parts.flatMap(({ sends }) => sends), lines: this.ofLibrary(lines.values()) };
     });

@@ -1,4 +1,4 @@
-import { append, groupBy } from '../../../../base/maps.js';
+import { append } from '../../../../base/maps.js';
 import { formatPlain } from '../../../../engine/content/format-plain.js';
 import { plainEquals } from '../../../../engine/content/plain.js';
 import type { Micros, Plain, Role, TraceEvent, TraceLog } from '../../../../engine/index.js';
@@ -52,7 +52,7 @@ export class LibrarySteps {
     }
     this.nodeCount = new Set(steps.flatMap(({ kind, node }) => (kind === 'start' ? node : []))).size;
     this.all = steps.filter((step) => !isCompletion(step));
-    this.sends = groupBy([...trace.events(['send'])], ({ cause }) => cause);
+    this.sends = Map.groupBy([...trace.events(['send'])], ({ cause }) => cause);
     this.findElections(steps);
     for (const { name, body, cause, time } of trace.events(['mark'])) {
       if (name !== APPLIED_MARK) this.marking.add(this.ownerOf(cause).id);

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { hasFields } from '../../../../engine/content/plain.js';
 import type { TraceEvent, TraceLog } from '../../../../engine/index.js';
 import type { ScenarioRun } from '../../../../harness/index.js';
@@ -56,7 +55,7 @@ export function missingEffect(run: ScenarioRun, unanswered: number): MissingEffe
   for (const id of trail) scores.set(id, SCORE.trail);
 
   const sent = messages.filter(({ peer }) => waiting.has(peer!));
-  const lastOfKind = [...groupBy(sent, ({ peer, name }) => `${peer} ${name}`).values()]
+  const lastOfKind = [...Map.groupBy(sent, ({ peer, name }) => `${peer} ${name}`).values()]
     .flatMap((same) => (same.length > 1 && same.at(-1)!.id < unanswered ? same.at(-1)! : []))
     .sort((a, b) => a.id - b.id)
     .map(({ id, name, peer }) => [id, `the last ${name} that ${peer} sends`] as const);
@@ -95,7 +94,7 @@ function trailOf(
   const numbers = candidates.flatMap(({ id, cause }) =>
     Array.from(new Set(packetInWords(trace.event(cause)).match(/[\w-]*\d[\w-]*/g)), (value) => ({ id, value })),
   );
-  const [identifier] = [...groupBy(numbers, ({ value }) => value).values()]
+  const [identifier] = [...Map.groupBy(numbers, ({ value }) => value).values()]
     .filter((same) => same.length > 1 && same.length <= IDENTIFIED_MAX && direct.some(({ id }) => id === same[0]!.id))
     .sort((a, b) => a[0]!.id - b[0]!.id || b.length - a.length);
   const last = identifier?.at(-1);

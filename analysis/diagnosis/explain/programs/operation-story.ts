@@ -1,6 +1,5 @@
 import { formatSeconds } from '../../../../base/format-time.js';
 import { counted } from '../../../../checkers/values.js';
-import { groupBy } from '../../../../base/maps.js';
 import { shorten } from '../../../../engine/content/format-plain.js';
 import type { FaultNote, Plain, TraceEvent, TraceLog } from '../../../../engine/index.js';
 import { nodeKindOf } from '../../../../engine/protocol/node-kind.js';
@@ -74,7 +73,7 @@ function blamedOperations(run: ScenarioRun, operations: readonly ServedOperation
 function rareOperations(operations: readonly ServedOperation[], failing: ServedOperation): ServedOperation[] {
   if (failing.end?.kind !== 'ok') return [];
   const { id: last } = failing.end;
-  return [...groupBy(operations, ({ request }) => request).values()]
+  return [...Map.groupBy(operations, ({ request }) => request).values()]
     .filter((same) => same.length <= Math.max(1, RARE_FRACTION * operations.length))
     .flatMap((same) => same.findLast(({ invoke, end }) => invoke.id < last && end?.kind !== 'fail') ?? [])
     .slice(-SHOWN_MAX.rareRequests);
@@ -99,7 +98,7 @@ function outcomeText(end: TraceEvent | undefined): string {
 function markLinks(trace: TraceLog, members: readonly string[], last: number): ChainLink[] {
   const marks = [...trace.events(['mark'])].filter(({ id }) => id <= last);
   const own = marks.filter(({ node }) => members.includes(node!));
-  const kinds = groupBy(own, ({ name = '' }) => (name.startsWith(ROLE_MARK) ? ROLE_MARK : name));
+  const kinds = Map.groupBy(own, ({ name = '' }) => (name.startsWith(ROLE_MARK) ? ROLE_MARK : name));
   const leaders = marks.filter(({ node, name }) => name === LEADER_MARK && !members.includes(node!));
   const shown = [
     ...[...kinds].flatMap(([kind, same]) => same.slice(kind === ROLE_MARK ? -SHOWN_MAX.roles : -SHOWN_MAX.sameMarks)),

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { shorten } from '../../../../engine/content/format-plain.js';
 import type { TraceEvent, TraceLog } from '../../../../engine/index.js';
 import { printedLines } from '../../../../engine/trace/console-output.js';
@@ -42,10 +41,10 @@ export function outputAfterRestart(trace: TraceLog, last: number): ChainLink[] {
   const steps = [...trace.events(['start', 'deliver', 'timer'])].filter(
     ({ id, kind, output }) => id <= last && (kind === 'start' || output !== undefined),
   );
-  const logs = Array.from(groupBy(steps, ({ node }) => node).values(), logOf);
+  const logs = Array.from(Map.groupBy(steps, ({ node }) => node).values(), logOf);
   const known = new Set(logs.flatMap(({ before }) => [...before.keys()]));
   const differences = logs.flatMap((log) => differencesIn(log, known));
-  const groups = [...groupBy(differences, ({ line }) => line.words).values()];
+  const groups = [...Map.groupBy(differences, ({ line }) => line.words).values()];
   const changed = groups.filter(([first]) => first!.former !== undefined);
   const added = groups.filter(([first]) => first!.former === undefined);
   const complaints = added.filter(([first]) => COMPLAINT.test(first!.line.text));
@@ -78,7 +77,7 @@ function linesByWords(steps: readonly TraceEvent[]): Map<string, PrintedLine[]> 
       return { step, text, words: words.trim(), valueCount: text.match(VALUE)?.length ?? 0 };
     }),
   );
-  return groupBy(
+  return Map.groupBy(
     lines.filter(({ words }) => words !== ''),
     ({ words }) => words,
   );

@@ -1,4 +1,4 @@
-import { getOrInsert, groupBy } from '../../../../base/maps.js';
+import { getOrInsert } from '../../../../base/maps.js';
 import type { Plain } from '../../../../engine/index.js';
 
 /** A statement that a database has run, or a command of Redis, whose key counts as a table. */
@@ -50,7 +50,7 @@ export function racesAmong(accesses: readonly TableAccess[]): Race[] {
  * packet, so only the order of the commands can show that there were two of them.
  */
 export function racesOnKeys(commands: readonly TableAccess[]): Race[] {
-  return [...groupBy(commands, ({ tables }) => tables[0]).values()].flatMap((same) => {
+  return [...Map.groupBy(commands, ({ tables }) => tables[0]).values()].flatMap((same) => {
     const isPair = (i: number, isRead: boolean): boolean =>
       same[i]!.command === same[i + 1]!.command && KEY_READ.test(same[i]!.command) === isRead;
     const start = same.slice(3).findIndex((_, i) => isPair(i, true) && isPair(i + 2, false));

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import type { TraceEvent, TraceLog } from '../../../../engine/index.js';
 import type { ScenarioRun } from '../../../../harness/index.js';
 import { nodesOf } from '../../../../harness/schema/scenario.js';
@@ -95,7 +94,7 @@ class Ratings {
   /** Exposed state is shared between requests, so a change can matter without being a cause. The latest matter most. */
   rateStateChanges(symptoms: readonly TraceEvent[], candidates: readonly TraceEvent[]): void {
     let weight: number = WEIGHT.change;
-    const answers = groupBy(
+    const answers = Map.groupBy(
       this.steps.filter(({ kind }) => kind === 'deliver'),
       ({ cause, node }) => `${this.trace.event(cause).cause} ${node}`,
     );

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { hasFields } from '../../../../engine/content/plain.js';
 import type { Plain, TraceEvent } from '../../../../engine/index.js';
 import { outputLines } from '../../../../engine/trace/console-output.js';
@@ -30,7 +29,7 @@ export function unusualSteps(run: ScenarioRun, last: number): (readonly [step: n
     .flatMap((step) =>
       outputLines(step).map((line) => ({ id: step.id, key: `${step.node} ${line.replace(/\d+/g, '0')}` })),
     );
-  for (const same of groupBy(lines, ({ key }) => key).values())
+  for (const same of Map.groupBy(lines, ({ key }) => key).values())
     if (same.length === 1) rated.push([same[0]!.id, WEIGHT.rareOutput]);
   return rated;
 }
@@ -47,7 +46,7 @@ export function subjectMarks(run: ScenarioRun, last: number): TraceEvent[] {
 /** Groups the marks up to a step by their node and name. */
 function markGroups({ result }: ScenarioRun, last: number): TraceEvent[][] {
   const marks = [...result.trace!.events(['mark'])].filter(({ cause }) => cause <= last);
-  return [...groupBy(marks, ({ node, name }) => `${node} ${name}`).values()];
+  return [...Map.groupBy(marks, ({ node, name }) => `${node} ${name}`).values()];
 }
 
 function scalarsOf(detail: Plain): string[] {

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { plainEquals, type TraceEvent } from '../../../../engine/index.js';
 import { RECENTLY_APPLIED } from '../../../../engine/programs/applied-commands.js';
 import { nodeKindOf } from '../../../../engine/protocol/node-kind.js';
@@ -50,7 +49,7 @@ export function recordLibrary(record: RunRecord, stops: readonly ChainLink[]): R
     const line = mentioning ?? lines.of(log.ownerOf(event).id, focus)[0];
     return line && positionOf(line);
   };
-  const byOwner = groupBy(steps, ({ event }) => log.ownerOf(event.id).id);
+  const byOwner = Map.groupBy(steps, ({ event }) => log.ownerOf(event.id).id);
   const parts = neededSteps(failed, log, []).flatMap(({ id }) => byOwner.get(id) ?? []);
   const causes = new Map(parts.map((part) => [part, changedPaths(part.event)]));
   const candidates: RunRecord['candidates'] = (witnesses) => {
@@ -146,7 +145,7 @@ function fillers(steps: LibrarySteps): TraceEvent[] {
 function editsAndMerges(steps: LibrarySteps, { finding, versions = [] }: DocumentHistory): TraceEvent[] {
   const requests = steps.all.filter(({ name }) => name?.startsWith('request:'));
   const concerned = versions.filter(({ node }) => finding.kind === 'lost' || finding.nodes.includes(node));
-  const changes = [...groupBy(concerned, ({ node }) => node).values()].flatMap((own) =>
+  const changes = [...Map.groupBy(concerned, ({ node }) => node).values()].flatMap((own) =>
     own.filter(({ document }, i) => i > 0 && !plainEquals(document, own[i - 1]!.document)),
   );
   const handshakes = steps.all.filter((step) => step.kind === 'connection' && steps.sentBy(step).length > 0);

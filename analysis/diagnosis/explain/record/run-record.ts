@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { applyChanges, type Plain, type TraceEvent, type TraceLog } from '../../../../engine/index.js';
 import type { ProbedLine } from '../../../../base/stack-frames.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../../../harness/index.js';
@@ -121,7 +120,7 @@ export function stepsIn(trace: TraceLog, last = trace.length): Step[] {
 
 /** Returns a function that makes the step of an event, with the parts that every trace has. */
 export function stepReader(trace: TraceLog): (event: TraceEvent) => Omit<Step, 'state'> {
-  const sends = groupBy(trace.events(['send']), ({ cause }) => cause);
+  const sends = Map.groupBy(trace.events(['send']), ({ cause }) => cause);
   return (event) => ({
     event,
     received: event.kind === 'deliver' ? trace.event(event.cause) : undefined,

@@ -1,4 +1,4 @@
-import { countEach, groupBy } from '../../../../base/maps.js';
+import { countEach } from '../../../../base/maps.js';
 import { shorten } from '../../../../engine/content/format-plain.js';
 import type { ProbedLine } from '../../../../base/stack-frames.js';
 import { positionOf } from '../data-flow/call-site.js';
@@ -61,7 +61,7 @@ export function blockingConditions(period: SteadyPeriod, trail: readonly Step[])
       });
   });
   ranked.sort((a, b) => b.score - a.score);
-  const [best, ...others] = Array.from(groupBy(ranked, ({ line }) => placeOf(line)).values(), ([first]) => first!);
+  const [best, ...others] = Array.from(Map.groupBy(ranked, ({ line }) => placeOf(line)).values(), ([first]) => first!);
   if (best === undefined) return [];
   // A refusal is often right, and the mistake is in the opposite refusal, or in the code that handles it.
   const second =

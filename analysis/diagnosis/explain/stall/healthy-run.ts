@@ -1,4 +1,4 @@
-import { countEach, groupBy } from '../../../../base/maps.js';
+import { countEach } from '../../../../base/maps.js';
 import { UsageError, type Micros, type Plain } from '../../../../engine/index.js';
 import { valueAt } from '../../../../engine/trace/changes.js';
 import { PURPOSE } from '../../../../harness/run/purpose.js';
@@ -38,7 +38,7 @@ export class HealthyRun {
     this.sentLate = countEach(late.flatMap(({ sends }) => sends.map(messageKind)));
     this.kinds = countEach(late.map(stepKind));
     this.triggers = countEach(late.map(handlerKey));
-    for (const own of groupBy(late, ({ event }) => event.node).values()) this.addLastingValues(own);
+    for (const own of Map.groupBy(late, ({ event }) => event.node).values()) this.addLastingValues(own);
   }
 
   /** @param kind a `messageKind` */

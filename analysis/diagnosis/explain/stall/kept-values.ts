@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { hasFields } from '../../../../engine/content/plain.js';
 import { plainEquals, type Plain } from '../../../../engine/index.js';
 import { RECENTLY_APPLIED } from '../../../../engine/programs/applied-commands.js';
@@ -39,7 +38,9 @@ export function keptValues(period: SteadyPeriod, blocking: readonly Path[], isOn
     // Requests pile up in any stall.
     .filter(({ writer }) => isOnlyClue || !isRequest(writer.event))
     .sort((a, b) => b.weight - a.weight);
-  const byNode = [...groupBy(distinctFields(ranked).slice(0, FIELDS_MAX), ({ writer }) => writer.event.node).values()];
+  const byNode = [
+    ...Map.groupBy(distinctFields(ranked).slice(0, FIELDS_MAX), ({ writer }) => writer.event.node).values(),
+  ];
   return byNode.slice(0, NODES_MAX).flatMap((own, position) => {
     const { writer, path } = own[0]!;
     const texts = own.map((kept) => `${fieldName(kept.path)} is ${shownValue(kept.value)}`);

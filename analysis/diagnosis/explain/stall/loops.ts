@@ -1,4 +1,4 @@
-import { countEach, groupBy } from '../../../../base/maps.js';
+import { countEach } from '../../../../base/maps.js';
 import { hasFields } from '../../../../engine/content/plain.js';
 import { plainEquals, type TraceEvent } from '../../../../engine/index.js';
 import { valueAt } from '../../../../engine/trace/changes.js';
@@ -41,7 +41,7 @@ export function loops(period: SteadyPeriod): SteadyFact[] {
     .map(({ loop }) => loop);
   // Messages to a stopped node are to be expected, so they matter only if nothing else stands out.
   if (ranked.length === 0) ranked.push(...all.filter((loop) => !isToRunningNode(loop)));
-  const byKind = [...groupBy(withoutAnswers(ranked), ([first]) => exchangeKind(first!)).values()];
+  const byKind = [...Map.groupBy(withoutAnswers(ranked), ([first]) => exchangeKind(first!)).values()];
   // Two candidates that refuse each other show the problem only together.
   const opposites = byKind.flatMap(([best, ...others]) => others.filter((other) => isOpposite(best!, other)));
   const shown = [...byKind.map(([best]) => best!), ...opposites].slice(0, LOOPS_MAX);
@@ -59,7 +59,7 @@ function loopsIn(period: SteadyPeriod): Loop[] {
   };
   const linkOf = ({ send }: Exchange): string => [send.node, send.peer, send.name, period.namesSubject(send)].join();
   const totals = countEach(exchanges.map(linkOf));
-  return [...groupBy(exchanges, keyOf).values()]
+  return [...Map.groupBy(exchanges, keyOf).values()]
     .filter((loop) => new Set(loop.map(({ send }) => send.time)).size >= REPETITIONS_MIN)
     .filter((loop) => loop.length >= FRACTION_MIN * totals.get(linkOf(loop[0]!))!);
 }
@@ -163,7 +163,7 @@ function rateOf(events: readonly TraceEvent[]): string {
 function silentTimerFacts(period: SteadyPeriod): SteadyFact[] {
   const { record } = period;
   const timers = period.steps.filter(({ event }) => event.kind === 'timer' && record.log === undefined);
-  const silent = [...groupBy(timers, ({ event }) => `${event.node} ${event.name}`).values()].find(
+  const silent = [...Map.groupBy(timers, ({ event }) => `${event.node} ${event.name}`).values()].find(
     (own) => own.length >= REPETITIONS_MIN && own.every((step) => step.sends.length === 0 && !period.isRoutine(step)),
   );
   if (silent === undefined) return [];

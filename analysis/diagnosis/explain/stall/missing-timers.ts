@@ -1,5 +1,4 @@
 import { formatSeconds } from '../../../../base/format-time.js';
-import { groupBy } from '../../../../base/maps.js';
 import type { Micros, TraceEvent } from '../../../../engine/index.js';
 import { occasionOf } from '../facts/proven-fact.js';
 import type { Step } from '../record/run-record.js';
@@ -26,7 +25,7 @@ export function missingTimers(period: SteadyPeriod): SteadyFact[] {
     const lost = [...lostInCrash].find(([name]) => !inUse.has(name));
     return lost === undefined ? [] : { timer: `timer ${lost[0]}`, loss: lost[1] };
   });
-  const byTimer = [...groupBy(losses, ({ timer }) => timer)].slice(0, TIMERS_MAX);
+  const byTimer = [...Map.groupBy(losses, ({ timer }) => timer)].slice(0, TIMERS_MAX);
   return byTimer.map(([timer, alike]) =>
     timerFact(
       timer,

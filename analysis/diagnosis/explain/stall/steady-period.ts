@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import type { HistoryEvent, Micros, TraceEvent } from '../../../../engine/index.js';
 import { keyTextsOf } from '../../../../harness/liveness/key-texts.js';
 import type { Stall } from '../../../../harness/liveness/stalls.js';
@@ -50,12 +49,12 @@ export class SteadyPeriod {
     this.from = Math.round(this.onset + (this.to - this.onset) / 3);
     const known = all.filter(({ event }) => event.time <= this.to && nodes.includes(event.node!));
     this.steps = known.filter(({ event }) => event.time >= this.from);
-    this.byNode = groupBy(known, ({ event }) => event.node);
+    this.byNode = Map.groupBy(known, ({ event }) => event.node);
     const changing = record.steps.filter(({ event }) => event.time <= this.to && event.changes !== undefined);
-    this.changes = groupBy(changing, ({ event }) => event.node);
+    this.changes = Map.groupBy(changing, ({ event }) => event.node);
     this.heeded = new Set(this.steps.filter((step) => !isIdle(step)).map(linkKey));
-    this.receivers = groupBy(known, ({ received }) => received?.id);
-    this.drops = groupBy(trace.events(['drop']), ({ cause }) => cause);
+    this.receivers = Map.groupBy(known, ({ received }) => received?.id);
+    this.drops = Map.groupBy(trace.events(['drop']), ({ cause }) => cause);
     const lives = [...trace.events(['start', 'crash', 'halt'])].filter(({ time }) => time < this.to);
     this.running = nodes.filter((name) => lives.findLast(({ node }) => node === name)?.kind === 'start');
     this.stopped = nodes.filter((name) => !this.running.includes(name));
@@ -143,7 +142,7 @@ export class SteadyPeriod {
       const { event, received = event } = step;
       return [event.node, isRequest(event) ? '' : event.peer, this.namesSubject(received), stepKind(step)].join();
     };
-    return [...groupBy(this.steps, keyOf).values()];
+    return [...Map.groupBy(this.steps, keyOf).values()];
   }
 }
 

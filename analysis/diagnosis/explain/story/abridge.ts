@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { hasFields } from '../../../../engine/content/plain.js';
 import type { Plain } from '../../../../engine/index.js';
 import type { Path } from '../data-flow/state-reads.js';
@@ -88,7 +87,7 @@ function leavesOf(value: Plain, path: Path): Leaf[] {
 }
 
 function fieldsText(leaves: readonly Leaf[], depth = 0): string {
-  const fields = [...groupBy(leaves, ({ path }) => path[depth]).values()].map((same) => {
+  const fields = [...Map.groupBy(leaves, ({ path }) => path[depth]).values()].map((same) => {
     const { path, value } = same[0]!;
     let end = depth + 1;
     while (end < path.length && same.every((leaf) => leaf.path[end] === path[end])) end++;
@@ -101,7 +100,7 @@ function fieldsText(leaves: readonly Leaf[], depth = 0): string {
 
 /** Formats the leaves of a record or a list. A list needs its indexes only if an earlier item is left out. */
 function nestedText(leaves: readonly Leaf[], depth: number): string {
-  const items = [...groupBy(leaves, ({ path }) => path[depth])];
+  const items = [...Map.groupBy(leaves, ({ path }) => path[depth])];
   if (items.some(([key], index) => key !== index)) return `{${fieldsText(leaves, depth)}}`;
   const texts = items.map(([, own]) => {
     const { path, value } = own[0]!;

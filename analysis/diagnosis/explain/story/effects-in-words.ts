@@ -1,5 +1,4 @@
 import { counted } from '../../../../checkers/values.js';
-import { groupBy } from '../../../../base/maps.js';
 import { identityOf } from '../../../../engine/layout/twin-names.js';
 import { formatPlain } from '../../../../engine/content/format-plain.js';
 import { hasFields } from '../../../../engine/content/plain.js';
@@ -121,7 +120,7 @@ function markText({ name, body }: TraceEvent): string {
 function sendsInWords(sends: readonly TraceEvent[]): string[] {
   const actionOf = ({ name = '', body }: TraceEvent): string =>
     name.startsWith('request:') ? `calls ${requestInWords(name, body)} at` : `sends ${name} to`;
-  return Array.from(groupBy(sends, actionOf), ([action, same]) => {
+  return Array.from(Map.groupBy(sends, actionOf), ([action, same]) => {
     const peers = [...new Set(same.map(({ peer }) => peer))];
     return `${action} ${peers.length > RECEIVERS_MAX ? `${peers.length} nodes` : peers.join(', ')}`;
   });

@@ -1,5 +1,4 @@
 import { formatSeconds } from '../../../../base/format-time.js';
-import { groupBy } from '../../../../base/maps.js';
 import { valueAt } from '../../../../engine/trace/changes.js';
 import { mostRelevant, type Finding } from '../data-flow/backward-search.js';
 import { withSource } from '../data-flow/call-site.js';
@@ -88,7 +87,7 @@ function namedSteps({ leads, visible, isLiveness }: Symptoms): RecordedStep[] {
     .filter(({ weight }) => weight > UNNAMED_WEIGHT_MAX)
     .sort((a, b) => b.weight - a.weight)
     .flatMap((lead) => ('fact' in lead && !visible.includes(lead.fact.step) ? lead.fact.step : []));
-  return Array.from(groupBy(steps, ({ node }) => node.id).values(), ([best]) => best!).slice(0, NAMED_STEPS_MAX);
+  return Array.from(Map.groupBy(steps, ({ node }) => node.id).values(), ([best]) => best!).slice(0, NAMED_STEPS_MAX);
 }
 
 /** Makes the story show the writes that the facts are about, and the dropped messages that no data leads to. */

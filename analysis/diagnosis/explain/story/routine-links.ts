@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { counted } from '../../../../checkers/values.js';
 import type { RecordedStep } from '../data-flow/recorded-steps.js';
 import type { StepHistory } from '../data-flow/step-history.js';
@@ -17,7 +16,7 @@ export function routineLinks(
 ): Map<RecordedStep, ChainLink> {
   const markOf = ({ event }: RecordedStep) => history.caused(event.id, 'mark').at(-1);
   const links = new Map<RecordedStep, ChainLink>();
-  for (const [start, steps] of groupBy(candidates, (step) => startOf(step, history))) {
+  for (const [start, steps] of Map.groupBy(candidates, (step) => startOf(step, history))) {
     if (start.event.kind !== 'timer' || markOf(start) === undefined || steps.length < 2) continue;
     if (steps.some((step) => eventful.has(step) || history.isDisturbed(step))) continue;
     const marked = steps

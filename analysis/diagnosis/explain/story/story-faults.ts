@@ -1,5 +1,4 @@
 import { formatSeconds } from '../../../../base/format-time.js';
-import { groupBy } from '../../../../base/maps.js';
 import { counted } from '../../../../checkers/values.js';
 import { kindOf } from '../../../../engine/faults/fault.js';
 import { UNNAMED_PARTITION } from '../../../../engine/faults/kinds/partition.js';
@@ -99,7 +98,7 @@ export class StoryFaults {
     };
     // A fault that fires again before the next step of the story shares a line with its first firing.
     const stepsBefore = ({ begin }: InjectedFault): number => steps.filter(({ event }) => event < begin.id).length;
-    const series = [...groupBy(faults, (fault) => `${stepsBefore(fault)} ${fault.begin.why}`).values()];
+    const series = [...Map.groupBy(faults, (fault) => `${stepsBefore(fault)} ${fault.begin.why}`).values()];
     const rank = (same: readonly InjectedFault[]): number => Math.max(...same.map(concern));
     const shown = series
       .toReversed()
@@ -147,7 +146,7 @@ function victimsIn(trace: TraceLog, last: number): Victim[] {
   const victims = all.filter(
     (one) => one.send.id <= last && (one.fate.kind === 'drop' ? isLost(one) : delayOf(one) > lateAfter),
   );
-  return [...groupBy(victims, ({ send }) => segmentKey(send) ?? send.id).values()].map(([first]) => first!);
+  return [...Map.groupBy(victims, ({ send }) => segmentKey(send) ?? send.id).values()].map(([first]) => first!);
 }
 
 function delayOf({ send, fate }: Victim): Micros {
@@ -217,7 +216,7 @@ function victimText(victims: readonly Victim[], inStory: ReadonlySet<number>): s
 function summaryLink(faults: readonly InjectedFault[]): ChainLink[] {
   if (faults.length === 0) return [];
   const kinds = Array.from(
-    groupBy(faults, ({ note }) => note.action!.do),
+    Map.groupBy(faults, ({ note }) => note.action!.do),
     ([kind, same]) => `${kind} ×${same.length}`,
   );
   const { id: event, time } = faults[0]!.begin;

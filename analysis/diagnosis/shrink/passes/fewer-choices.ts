@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { ddmin } from '../ddmin.js';
 import { edit } from '../edit.js';
 import { likelySubset } from '../likely-subset.js';
@@ -100,7 +99,7 @@ export async function resetUnlikelyChoices(search: ShrinkSearch): Promise<void> 
   const choices = nonDefaultChoices(all);
   // A rare kind of choice, such as an election timeout, matters more often than one of many latencies. So does a value
   // that is far from the default.
-  const kinds = groupBy(choices, kindOf);
+  const kinds = Map.groupBy(choices, kindOf);
   const weightOf = (choice: NonDefaultChoice): number =>
     (0.1 + Math.abs(choice.value - all[choice.stream]!.defaultDraw)) / Math.sqrt(kinds.get(kindOf(choice))!.length);
   await likelySubset(
@@ -115,7 +114,7 @@ export async function resetUnlikelyChoices(search: ShrinkSearch): Promise<void> 
 
 /** Tries to reset all choices of a kind at once. Resetting only some of them would merely give another random timing. */
 async function resetCommonKinds(search: ShrinkSearch): Promise<void> {
-  const kinds = [...groupBy(nonDefaultChoices(await search.choices()), kindOf)];
+  const kinds = [...Map.groupBy(nonDefaultChoices(await search.choices()), kindOf)];
   const common = kinds.filter(([, same]) => same.length > NEEDED_MAX).sort((a, b) => b[1].length - a[1].length);
   for (const [kind] of kinds.length > 1 ? common : []) {
     const all = await search.choices();

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { sumOf, weightedQuantiles } from '../../../../harness/statistics.js';
 import { firstIndex } from '../../first-index.js';
 import { directionKey } from '../recorded-link.js';
@@ -95,11 +94,11 @@ function explainAt(
   const unlikely = areCutsCertain
     ? anomalies.filter((run) => lengthOf(run) >= cutAfter)
     : unlikelyEvents(anomalies, links);
-  const possibleCuts = groupBy(unlikely, ({ link }) => link);
+  const possibleCuts = Map.groupBy(unlikely, ({ link }) => link);
   const possibleBursts = links.flatMap((link, index) =>
     lossBursts(link, { rate: rates[index]!, cuts: possibleCuts.get(link) ?? [], areCutsCertain }),
   );
-  const allBursts = groupBy(unlikelyEvents(possibleBursts, links), ({ link }) => link);
+  const allBursts = Map.groupBy(unlikelyEvents(possibleBursts, links), ({ link }) => link);
   return links.map((link, index) => {
     const bursts = allBursts.get(link) ?? [];
     const isOutsideBursts = ({ begin }: Segment): boolean =>

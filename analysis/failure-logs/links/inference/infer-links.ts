@@ -1,5 +1,4 @@
 import { counted } from '../../../../checkers/values.js';
-import { groupBy } from '../../../../base/maps.js';
 import { commonPeriods, periodsWithout, unitedPeriods } from '../../../../harness/timeline/periods.js';
 import type { TraceBuilder } from '../../trace-builder.js';
 import { allCut, beyondFringes, commonGaps, cutsMissedBy, whileUnprobed, type Observed } from './infer-cuts.js';
@@ -52,7 +51,7 @@ function uplinks(observed: readonly ObservedLink[], { log }: TraceBuilder): Reco
   log.note(
     "the probes were read as the prober's own link to all other sites; for one link per target, pass --as links",
   );
-  return Array.from(groupBy(observed, ({ source }) => source).values(), (links) => {
+  return Array.from(Map.groupBy(observed, ({ source }) => source).values(), (links) => {
     if (links.length > 1)
       log.note(
         'that link is cut while no target answers, and otherwise has the loss and latency of the nearest target',
@@ -69,9 +68,9 @@ function uplinks(observed: readonly ObservedLink[], { log }: TraceBuilder): Reco
 /** Turns the periods in which nobody reaches a prober, and it sends no probes, into outages of that host. */
 function withoutDownHosts(observed: readonly ObservedLink[], into: TraceBuilder): ObservedLink[] {
   const probed = observed.filter(({ isProbed }) => isProbed);
-  const outgoing = groupBy(probed, ({ source }) => source);
+  const outgoing = Map.groupBy(probed, ({ source }) => source);
   const down = new Map<string, LinkPeriod[]>();
-  for (const [host, incoming] of groupBy(probed, ({ target }) => target)) {
+  for (const [host, incoming] of Map.groupBy(probed, ({ target }) => target)) {
     const unreachable = allCut(incoming, 'silences');
     if (!outgoing.has(host) && unreachable.length > 0)
       into.log.note(

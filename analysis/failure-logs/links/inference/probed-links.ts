@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import type { LinkLevel, RecordedLink } from '../recorded-link.js';
 import { explainLosses } from './explain-losses.js';
 import { LatencyLevels } from './latency-levels.js';
@@ -27,7 +26,7 @@ export function probedLinks(links: readonly TimedProbes[], cutAfter: number | un
     return { unusual, spikes, usualMs };
   });
   const allSpikes = latencies.flatMap(({ spikes }) => spikes);
-  const sharedSpikes = groupBy(unlikelyEvents(allSpikes, links), ({ link }) => link);
+  const sharedSpikes = Map.groupBy(unlikelyEvents(allSpikes, links), ({ link }) => link);
   return links.map((link, index) => {
     const { cuts, bursts, usualRate, strayLosses, noiseRun } = explained[index]!;
     const { unusual, usualMs } = latencies[index]!;

@@ -1,5 +1,4 @@
 import type { JSX } from 'preact';
-import { groupBy } from '../../../../base/maps.js';
 import type { StudyMetric } from '../../json/study-report.js';
 import { uptimeBounds, type Estimates } from '../estimate.js';
 import { ticksOf } from '../plots/axes.js';
@@ -43,7 +42,7 @@ export function loadFigures(
   });
   if (all.length === 0) return [];
   const series = Array.from(
-    groupBy(all, ({ label }) => label),
+    Map.groupBy(all, ({ label }) => label),
     ([label, points]) => ({
       name: points.some(({ isPartial }) => isPartial) ? `${label} *` : label,
       points,

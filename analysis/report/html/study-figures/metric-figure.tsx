@@ -1,5 +1,4 @@
 import type { JSX } from 'preact';
-import { groupBy } from '../../../../base/maps.js';
 import { median } from '../../../../harness/statistics.js';
 import type { StudyMetric } from '../../json/study-report.js';
 import { uptimeBounds, type Estimates } from '../estimate.js';
@@ -106,7 +105,7 @@ export function metricFigure(
       label: seriesLabels[i]!,
     }));
     const series = Array.from(
-      groupBy(all, ({ label }) => label),
+      Map.groupBy(all, ({ label }) => label),
       ([name, own]) => {
         const points = own.toSorted((a, b) => a.x - b.x);
         return { name, points, line: points, markers: 'hollow' as const };

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { LOST_BY_INTERVENTION, RECEIVER_DOWN } from '../../../../engine/trace/record.js';
 import { listed, sentences, subject } from '../../../../protocols/parts/narration.js';
 import { activeAt, blockedBy } from '../faults.js';
@@ -78,7 +77,7 @@ export function lossNote(model: RunModel, legs: readonly MessageLeg[], explained
   };
   const known = new Set(explained.map(reasonKey));
   const unexplained = legs.filter((leg) => !known.has(reasonKey(leg)) && !isDroppedManually(model, leg));
-  const reasons = [...groupBy(unexplained, (leg) => causeOf(model, leg))].map(([why, lost]) => {
+  const reasons = [...Map.groupBy(unexplained, (leg) => causeOf(model, leg))].map(([why, lost]) => {
     const receivers = lost.map(({ to }) => to).toSorted();
     return why === RECEIVER_DOWN ? `${subject(receivers, 'was', 'were')} down` : (REASONS[why] ?? why);
   });

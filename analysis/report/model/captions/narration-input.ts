@@ -1,7 +1,6 @@
 /*
  * Builds the arguments of a narration's functions from a run.
  */
-import { groupBy } from '../../../../base/maps.js';
 import { identityOf, isTwin } from '../../../../engine/layout/twin-names.js';
 import { hasFields } from '../../../../engine/content/plain.js';
 import type {
@@ -21,7 +20,7 @@ import type { RunModel } from '../run-model.js';
 
 /** The messages that each step sent, by the id of its event. A message may leave later, after a disk sync. */
 export const sendsOf = perRun(({ events, messages }) =>
-  groupBy(
+  Map.groupBy(
     messages.legs.filter(({ duplicate, sentAt }) => !duplicate && events[sentAt]!.kind === 'send'),
     ({ sentAt }) => events[sentAt]!.cause,
   ),
@@ -29,13 +28,13 @@ export const sendsOf = perRun(({ events, messages }) =>
 
 /** The marks of each step, by the id of its event. The marks of the first steps come after all `start` events. */
 export const marksOf = perRun(({ events, marksAt }) =>
-  groupBy(
+  Map.groupBy(
     marksAt.map((at) => events[at]!),
     ({ cause }) => cause,
   ),
 );
 
-const markPositionsOf = perRun(({ events, marksAt }) => groupBy(marksAt, (at) => events[at]!.node));
+const markPositionsOf = perRun(({ events, marksAt }) => Map.groupBy(marksAt, (at) => events[at]!.node));
 
 /** Returns the step at position `at`, or null if the state of its node is unknown. */
 export function narratedStep(model: RunModel, at: number): NarratedStep<AnyShape> | null {

@@ -2,7 +2,6 @@
  * Narrates a failing run with the key steps and suspects of its report, so that the Stage and the terminal agree.
  */
 import { legible } from '../../../../checkers/report/legible.js';
-import { groupBy } from '../../../../base/maps.js';
 import { withoutGuesses, type Suspect } from '../../../diagnosis/explain/suspect.js';
 import { messageText } from '../message-label.js';
 import { narrationOf } from '../protocol-views.js';
@@ -21,7 +20,7 @@ export interface ReportedStep {
 /** Returns the opening, a stop for each event of a key step, and the violation. */
 export function reportCaptions(model: RunModel, steps: readonly ReportedStep[]): CaptionSequence {
   const { events, record, placeOf } = model;
-  const byEvent = groupBy(steps, ({ at }) => at);
+  const byEvent = Map.groupBy(steps, ({ at }) => at);
   const told = [...byEvent].map(([at, same]) => keyStepCaption(model, at, same)).sort((a, b) => a.at - b.at);
   const violationAt = placeOf(record.footer.violations[0]!);
   // The violation follows the step that causes it. If that step is the last event, they have to share a caption.

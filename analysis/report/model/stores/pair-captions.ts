@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import type { Micros, Plain } from '../../../../engine/index.js';
 import { listed } from '../../../../protocols/parts/narration.js';
 import { showValue } from '../../../../protocols/parts/values.js';
@@ -50,8 +49,8 @@ export function pairCaptions(stores: readonly TitledRun[]): TimedCaption[] {
   const all = stores.flatMap(({ title, model }) =>
     storeCaptions(model).map((caption) => ({ ...caption, title, time: model.timeOf(caption.at) })),
   );
-  const captions = [...groupBy(all, ({ time }) => time)].map(([time, simultaneous]): TimedCaption => {
-    const sentences = [...groupBy(simultaneous, ({ text }) => text)].map(([text, sources]) =>
+  const captions = [...Map.groupBy(all, ({ time }) => time)].map(([time, simultaneous]): TimedCaption => {
+    const sentences = [...Map.groupBy(simultaneous, ({ text }) => text)].map(([text, sources]) =>
       sources.length > 1 ? text : `${sources[0]!.title}: ${text}`,
     );
     const { kind } = simultaneous.find((caption) => caption.kind === 'violation') ?? simultaneous[0]!;

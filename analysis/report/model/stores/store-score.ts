@@ -2,7 +2,6 @@
  * The results of a key-value store under a partition, as far as they are known at a position of its run.
  */
 import { counted } from '../../../../checkers/values.js';
-import { groupBy } from '../../../../base/maps.js';
 import { plainEquals, type Plain } from '../../../../engine/index.js';
 import { showValue } from '../../../../protocols/parts/values.js';
 import { activeAt, blockedBy, type FaultBand } from '../faults.js';
@@ -71,7 +70,7 @@ export function sideScores(model: RunModel, cursor: number): SideScore[] {
   const blocks = blockedBy(activeAt(partitionsOf(model), period.beginsAt));
   const reachedBy = (client: string): string[] =>
     nodes.filter((node) => !blocks(client, node) && !blocks(node, client));
-  return [...groupBy(model.clients, (client) => reachedBy(client).join()).values()].map((clients) => {
+  return [...Map.groupBy(model.clients, (client) => reachedBy(client).join()).values()].map((clients) => {
     const reached = reachedBy(clients[0]!).length;
     const part = 2 * reached > nodes.length ? 'majority' : 'minority';
     const requests = period.requests.filter(({ client }) => clients.includes(client ?? ''));

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { uniqueBaseOf } from '../../../../engine/clients/unique-base.js';
 import type { WaitingMessage } from '../../../../engine/control/held-run.js';
 import { targeted } from '../../../../engine/faults/target-key.js';
@@ -144,7 +143,7 @@ export class Stimuli {
   backlogOf(node: number): readonly WaitingMessage[] {
     const { random, schedule } = this;
     const waiting = schedule.run.sent.filter((message) => message.to === node && schedule.isDeliverable(message));
-    const kinds = groupBy(waiting, ({ from, type }) => `${from} ${type}`).values();
+    const kinds = Map.groupBy(waiting, ({ from, type }) => `${from} ${type}`).values();
     const chosen = Array.from(kinds, (alike) => (random.chance(0.7) ? alike.at(-1)! : random.pick(alike)));
     return random.shuffled(chosen).slice(0, OLD_MAX);
   }

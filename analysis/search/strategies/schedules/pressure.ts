@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import type { Fault, Micros } from '../../../../engine/index.js';
 import { linksOf, type Frame } from '../frame.js';
 import type { ProfiledFrame } from '../profiled-frame.js';
@@ -23,7 +22,7 @@ export function pressure(frame: ProfiledFrame): Schedule | null {
 
 /** Draws a route first, so that a store's many types of message do not crowd out the calls to it. */
 function drawPoints({ random, seen }: ProfiledFrame): Point[] {
-  const routes = groupBy(seen.points, ({ node, peer }) => `${node?.nodes[0]} ${peer?.nodes[0]}`).values();
+  const routes = Map.groupBy(seen.points, ({ node, peer }) => `${node?.nodes[0]} ${peer?.nodes[0]}`).values();
   const weightOf = ({ node, peer }: Point): number => (node === undefined ? 0.2 : peer === undefined ? 2 : 3);
   const weighted = Array.from(routes, (route) => [weightOf(route[0]!), route] as const);
   return Array.from({ length: random.pick([3, 4, 6, 8]) }, () => random.pick(random.weighted(weighted)));

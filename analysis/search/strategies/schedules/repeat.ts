@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { targetOf } from '../../../../engine/faults/target-key.js';
 import { faultPeriodOf } from '../../../../harness/search-entry.js';
 import type { ProfiledFrame } from '../profiled-frame.js';
@@ -51,7 +50,7 @@ function isRepeatable({ action, lasts }: Aim): boolean {
 
 /** Groups the aims that have the same fault. A crash stays alone, because it would clear the leaks of its node. */
 function batchesOf(aims: readonly Aim[]): Aim[][] {
-  return [...groupBy(aims, ({ action }) => JSON.stringify(action)).values()].flatMap((alike) => {
+  return [...Map.groupBy(aims, ({ action }) => JSON.stringify(action)).values()].flatMap((alike) => {
     const size = alike[0]!.action.do === 'crash' ? 1 : POINTS_PER_RUN;
     return Array.from({ length: Math.ceil(alike.length / size) }, (_, i) => alike.slice(i * size, (i + 1) * size));
   });

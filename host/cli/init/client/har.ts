@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { unescape } from 'node:querystring';
-import { Validator, type Schema } from '@cfworker/json-schema';
+import { Validator, type SchemaObject } from '@cfworker/json-schema';
 // @ts-expect-error The package has no types.
 import harSchemas from 'har-schema';
 import { UsageError } from '../../../../base/errors.js';
@@ -153,17 +153,21 @@ function validatedEntries(file: string): RecordedEntry[] {
       `its JSON is invalid or incomplete${position ? ` at line ${text.slice(0, Number(position)).split('\n').length}` : ''}`,
     );
   }
-  const [root, ...parts] = Object.entries(FIELDS).map(([name, fields]): Schema => {
-    const { required = [], properties, ...schema } = structuredClone((harSchemas as Record<string, Schema>)[name]!);
+  const [root, ...parts] = Object.entries(FIELDS).map(([name, fields]): SchemaObject => {
+    const {
+      required = [],
+      properties,
+      ...schema
+    } = structuredClone((harSchemas as Record<string, SchemaObject>)[name]!);
     // Browsers leave characters such as | unescaped, so a URL need not have the format `uri`.
-    for (const field of fields) delete (properties![field] as Schema).format;
+    for (const field of fields) delete (properties![field] as SchemaObject).format;
     return {
       ...schema,
       required: required.filter((field) => fields.includes(field) && !OPTIONAL_FIELDS.includes(field)),
       properties: Object.fromEntries(fields.map((field) => [field, properties![field]!])),
     };
   });
-  const validator = new Validator(root!, '7');
+  const validator = new Validator(root!, { defaultDraft: '7' });
   for (const part of parts) validator.addSchema(part);
   const error = validator.validate(data).errors.at(-1);
   if (error !== undefined) throw invalid(`at ${error.instanceLocation.slice(2) || 'the top'}: ${error.error}`);

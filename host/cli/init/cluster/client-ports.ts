@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { US_PER_SECOND } from '../../../../engine/time.js';
 import type { ClusterTrial } from './cluster-trial.js';
 import type { TryWith } from './find-election.js';
@@ -24,7 +23,7 @@ export async function clientPorts(
 ): Promise<Map<string, number>> {
   const sockets = started.ports.filter(({ isUdp }) => !isUdp);
   const chosen = new Map(sockets.map(({ node, port }) => [node, port]));
-  const ambiguous = [...groupBy(sockets, ({ node }) => node).values()].filter(({ length }) => length > 1);
+  const ambiguous = [...Map.groupBy(sockets, ({ node }) => node).values()].filter(({ length }) => length > 1);
   const path = routes.find((route) => route.method === 'GET' && !route.path.includes(':'))?.path ?? '/';
   const lastOpened = Math.max(0, ...started.start.listening.map(({ time }) => time));
   const until = `${Math.ceil(lastOpened / US_PER_SECOND) + POLL_SECONDS}s`;

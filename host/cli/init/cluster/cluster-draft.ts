@@ -1,5 +1,4 @@
 import { dirname, posix } from 'node:path';
-import { groupBy } from '../../../../base/maps.js';
 import { TO_DO } from '../../../../harness/check/to-do.js';
 import { nameList } from '../../../../harness/wording/name-list.js';
 import { isFolder, shown } from '../../../input/files/files.js';
@@ -48,7 +47,7 @@ export class ClusterDraft extends Draft {
     // A container gets only the variables of its service.
     if (compose === undefined) addSample(this);
     else this.addServices(compose.services);
-    for (const alike of groupBy(this.members, ({ omitted = [] }) => omitted.join(', ')).values())
+    for (const alike of Map.groupBy(this.members, ({ omitted = [] }) => omitted.join(', ')).values())
       this.omit(alike.map(({ name }) => name).join(', '), alike[0]!.omitted ?? []);
     this.checkPackages();
     if (edits !== undefined) this.addresses.clear();
@@ -56,8 +55,10 @@ export class ClusterDraft extends Draft {
 
   /** The largest group of members that run one file, or whose names differ only in a number. */
   get peers(): string[] {
-    const byFile = groupBy(this.members, ({ home, launch, command }) => (launch ? home.path(launch.file) : command));
-    const byName = groupBy(this.members, ({ name, launch }) => `${stemOf(name)} ${stemOf(launch?.file ?? '')}`);
+    const byFile = Map.groupBy(this.members, ({ home, launch, command }) =>
+      launch ? home.path(launch.file) : command,
+    );
+    const byName = Map.groupBy(this.members, ({ name, launch }) => `${stemOf(name)} ${stemOf(launch?.file ?? '')}`);
     const [largest = []] = [...byFile.values(), ...byName.values()].sort((a, b) => b.length - a.length);
     return largest.map(({ name }) => name);
   }
@@ -100,7 +101,7 @@ export class ClusterDraft extends Draft {
   /** Some programs elect the process that gets a port. Each simulated node has its own host, so all of them would win. */
   private noteContestedPorts(ports: ClusterTrial['ports']): void {
     const onOneMachine = ports.filter(({ node, isLoopback }) => isLoopback && sharesMachine(this.memberNamed(node)));
-    const byAddress = groupBy(onOneMachine, ({ address, port }) => `${address}:${port}`);
+    const byAddress = Map.groupBy(onOneMachine, ({ address, port }) => `${address}:${port}`);
     const [address, sockets] = [...byAddress].find(([, rivals]) => rivals.length > 1) ?? [];
     if (sockets === undefined) return;
     const problem = `${nameList(

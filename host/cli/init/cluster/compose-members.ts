@@ -1,6 +1,5 @@
 import { basename, posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { groupBy } from '../../../../base/maps.js';
 import type { ComposeService } from '../compose/service.js';
 import type { Project } from '../project.js';
 import { Container } from './docker/container.js';
@@ -56,7 +55,7 @@ export function hasPeers(members: readonly Member[], services: readonly ComposeS
     const areCalled = family.every(isNamedBy(members));
     return hasBackend ? differ && areCalled : differ || areCalled;
   };
-  const families = [...groupBy(members, ({ name }) => stemOf(name)).values()];
+  const families = [...Map.groupBy(members, ({ name }) => stemOf(name)).values()];
   if (families.some((family) => family.length > 1 && arePeers(family))) return true;
   const named = members.filter(isNamedBy(members));
   return !hasBackend && named.length >= (members.length > 2 ? 1 : 2);

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { UsageError } from '../../../../base/errors.js';
 import { isFolder, namesIn } from '../../../input/files/files.js';
 import { findCompose } from '../compose/find-compose.js';
@@ -64,7 +63,7 @@ function siblingProcesses(root: Project, peersMin: number): Member[] | undefined
     return launch === undefined ? [] : memberOf(root, name, root, launch);
   });
   const numbered = members.filter(({ name }) => stemOf(name) !== name && !/web|worker/.test(name));
-  const hasPeerFamily = [...groupBy(numbered, ({ name }) => stemOf(name)).values()].some(
+  const hasPeerFamily = [...Map.groupBy(numbered, ({ name }) => stemOf(name)).values()].some(
     ({ length }) => length >= peersMin,
   );
   return hasPeerFamily && members.length === lines.size ? members : undefined;
@@ -99,10 +98,12 @@ function siblings(
 ): Member[] | undefined {
   const membersOf = (family: readonly string[]): Member[] => family.flatMap((name) => memberNamed(name) ?? []);
   const numbered = names.filter((name) => stemOf(name) !== name && PEER_STEM.test(stemOf(name)));
-  const [peers = []] = Array.from(groupBy(numbered, stemOf).values(), membersOf).sort((a, b) => b.length - a.length);
+  const [peers = []] = Array.from(Map.groupBy(numbered, stemOf).values(), membersOf).sort(
+    (a, b) => b.length - a.length,
+  );
   if (peers.length < peersMin) return undefined;
   const singles = membersOf(names.filter((name) => SINGLE_ROLE.test(name.replace(SCRIPT_PREFIX, ''))));
-  return [...peers, ...Array.from(groupBy(singles, ({ name }) => name).values(), ([first]) => first!)];
+  return [...peers, ...Array.from(Map.groupBy(singles, ({ name }) => name).values(), ([first]) => first!)];
 }
 
 /**

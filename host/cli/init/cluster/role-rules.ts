@@ -1,6 +1,6 @@
 // Proposes the rules that give a cluster's roles, from the answers of a route or from the lines of a trial.
 
-import { definedFields, groupBy } from '../../../../base/maps.js';
+import { definedFields } from '../../../../base/maps.js';
 import { isRecord } from '../../../../base/objects.js';
 import { shorten } from '../../../../engine/content/format-plain.js';
 import type { ProgramsDefinition } from '../../../../programs/programs-definition.js';
@@ -55,7 +55,7 @@ export function rulesFromAnswers(
 ): RoleRules | undefined {
   const all = [...answers].flatMap(([node, answer]) => fieldsOf(answer).map((field) => ({ node, ...field })));
   const commonest = (name: RegExp, accepts: (value: unknown) => boolean): typeof all => {
-    const candidates = groupBy(
+    const candidates = Map.groupBy(
       all.filter(({ key }) => name.test(key)),
       (field) => field.path,
     );
@@ -135,7 +135,7 @@ function namingPattern(lines: readonly PrintedLine[]): string | undefined {
   if (after === undefined) return undefined;
   const pattern = `(?<leader>${ID})${after}`;
   // If only node 3 ever prints "3 is now the leader", the line says nothing about its followers.
-  const byId = groupBy(lines, ({ text }) => new RegExp(pattern).exec(text)?.[1]);
+  const byId = Map.groupBy(lines, ({ text }) => new RegExp(pattern).exec(text)?.[1]);
   const isShared = [...byId].some(
     ([id, alike]) => id !== undefined && alike.some(({ node }) => node !== alike[0]!.node),
   );

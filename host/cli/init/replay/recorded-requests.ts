@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { compareText } from '../../../../checkers/values.js';
 import { fieldsOf, graphqlIn, operationOf, type Exchange, type Recording } from '../client/har.js';
 import { reportsFailure } from '../client/hidden-error.js';
@@ -44,12 +43,14 @@ export function recordedRequests(
     const operation = ['GET', 'POST'].includes(exchange.method) ? operationOf(fieldsOf(exchange)) : '';
     return useful.has(exchange) ? { index, exchange, path: path.replace(/(?<=.)\/$/, ''), operation } : [];
   });
-  const routes = groupBy(examples, ({ exchange, path, operation }) => `${exchange.method} ${path} ${operation}`.trim());
+  const routes = Map.groupBy(examples, ({ exchange, path, operation }) =>
+    `${exchange.method} ${path} ${operation}`.trim(),
+  );
   const taken = new Set<string>();
   return sortedByKey(routes).flatMap(([route, ofRoute]) => {
     const { exchange, path, operation } = ofRoute[0]!;
     const kind = kindOf(exchange, path);
-    const purposes = sortedByKey(groupBy(ofRoute, kind === 'write' ? purposeOf : () => '')).map(([, some]) => some);
+    const purposes = sortedByKey(Map.groupBy(ofRoute, kind === 'write' ? purposeOf : () => '')).map(([, some]) => some);
     const restorable = purposes.filter((some) => some.some(({ index }) => hasState(index)));
     return (restorable.length > 0 ? restorable : [ofRoute]).slice(0, PURPOSES_MAX).map((some) => ({
       name: takeName(requestName(exchange.method, path, operation), taken),

@@ -1,4 +1,4 @@
-import { countEach, groupBy } from '../../../../base/maps.js';
+import { countEach } from '../../../../base/maps.js';
 import { sumOf } from '../../../../harness/statistics.js';
 import type { PlacementCount, Replay } from '../fleet/replay.js';
 
@@ -40,7 +40,7 @@ export function stratumOf({ dataLostAt, losesEveryQuorum, outages, exposed, faul
  * stratum gives its first ones. More seeds extend the choice, and do not change it.
  */
 export function choosePlacements(placements: readonly PlacementCount[], seeds: number): number[] {
-  const numbers = groupBy(
+  const numbers = Map.groupBy(
     placements.map((_, index) => index + 1),
     (number) => stratumOf(placements[number - 1]!),
   );
@@ -60,7 +60,7 @@ export function strataOf<Run extends { readonly seed: number }>(replay: Replay, 
   const { placements } = replay.count;
   if (placements.length === 0) return [];
   const sizes = countEach(placements.map(stratumOf));
-  const byName = groupBy(runs, ({ seed }) => stratumOf(placementOf(replay, seed)));
+  const byName = Map.groupBy(runs, ({ seed }) => stratumOf(placementOf(replay, seed)));
   const shareOf = (name: StratumName): number => (sizes.get(name) ?? 0) / placements.length;
   const representative = (name: StratumName): StratumName => (byName.has(name) ? name : (STAND_INS[name] ?? name));
   // The protocol is taken to add nothing to a calm placement, so that stratum lends no downtime.

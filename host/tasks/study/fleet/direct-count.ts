@@ -1,5 +1,4 @@
 import { setImmediate } from 'node:timers/promises';
-import { groupBy } from '../../../../base/maps.js';
 import type { Micros } from '../../../../engine/index.js';
 import { countGroup, visitPeriods, type GroupCount } from '../../../../analysis/failure-logs/fleet/count-group.js';
 import { expectedLosses, type ExpectedLoss } from '../../../../analysis/failure-logs/fleet/expected-losses.js';
@@ -197,7 +196,7 @@ function summarize(
   sets: readonly QuorumRule[],
   counts: readonly SetCount[],
 ): PlacementCount {
-  const groups = [...groupBy(counts, ({ group }) => group).values()];
+  const groups = [...Map.groupBy(counts, ({ group }) => group).values()];
   const hasOneQuorum = sets.every((set) => distinctRequests(set).length === 0);
   const ofSmallest = hasOneQuorum ? counts : countSets(deployment, members, sets, 'smallest');
   const lossTimes = deployment.options.means === 'wipe' ? ofSmallest.flatMap(({ dataLostAt }) => dataLostAt ?? []) : [];

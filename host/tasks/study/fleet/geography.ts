@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import type { LinkException } from '../../../../engine/config.js';
 import { UsageError, type Micros } from '../../../../engine/index.js';
 import type { FleetMachine } from '../../../../analysis/failure-logs/fleet/fleet.js';
@@ -41,7 +40,7 @@ export class Geography {
 
   /** Returns one rule for each pair of sites between which messages travel. */
   links(nodes: readonly Located[], clients: readonly Located[]): LinkException[] {
-    const sites = [...groupBy([...nodes, ...clients], ({ site }) => site)];
+    const sites = [...Map.groupBy([...nodes, ...clients], ({ site }) => site)];
     const names = (located: readonly Located[]): string[] => located.map(({ name }) => name);
     return sites.flatMap(([from, senders]) =>
       sites.flatMap(([to, receivers]) => {

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { defaultWindow } from '../../../../engine/operations/latencies.js';
 import { kindOf } from '../../../../engine/faults/fault.js';
 import type { Fault, FaultNote, Micros, ObservedEvent } from '../../../../engine/index.js';
@@ -96,7 +95,7 @@ export class ThroughputMeter {
       const lasts = kindOf(fault).lasts?.(fault) === true;
       return { kind: fault.do, from, to: to ?? (lasts ? end : from) };
     });
-    return [...groupBy(all, ({ kind }) => kind)]
+    return [...Map.groupBy(all, ({ kind }) => kind)]
       .flatMap(([kind, own]) => periodClustersOf(own).map(({ from, to }) => ({ kind, from, to })))
       .sort((a, b) => a.from - b.from);
   }

@@ -1,5 +1,4 @@
 import { basename } from 'node:path';
-import { groupBy } from '../../../../base/maps.js';
 import type { StackFrame } from '../../../../base/stack-frames.js';
 import type { GoGuest } from '../go-module.js';
 import { isBlocked, type LocatedGoroutine } from '../goroutine-waits.js';
@@ -61,7 +60,7 @@ export class BlockedGoroutines {
     const byId = new Map(all.map((one) => [one.id, one]));
     const alive = this.guest.aliveIds();
     // A writer that is still waiting for the readers of a RWMutex already keeps later goroutines out.
-    const writers = groupBy(all, ({ lock }) => (lock?.awaitsReaders === true ? lock.address : undefined));
+    const writers = Map.groupBy(all, ({ lock }) => (lock?.awaitsReaders === true ? lock.address : undefined));
     const holderText = ({ goroutine, calls }: LockHold, waiter: number): string => {
       const frames = this.guest.ownOrLibrary(calls);
       const since = frames.length === 0 ? '' : ` since ${positionOf(frames)}`;
@@ -125,7 +124,7 @@ export class BlockedGoroutines {
       .filter(({ address, kind }) => address !== known || kind === 'lock')
       .sort((a, b) => rankOf(a) - rankOf(b));
     const stateOf = this.stateReader(all);
-    const states = groupBy(shown, (one) => `at ${positionOf(one.stack)}, ${stateOf(one)}`);
+    const states = Map.groupBy(shown, (one) => `at ${positionOf(one.stack)}, ${stateOf(one)}`);
     const sentences = Array.from(states, ([state, members]) => `${subjectOf(members)} ${state}`);
     const omitted = sentences.splice(GROUPS_SHOWN_MAX).length;
     return omitted === 0 ? sentences : [...sentences, `goroutines are blocked at ${omitted} more lines`];

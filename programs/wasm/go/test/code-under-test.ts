@@ -1,5 +1,4 @@
 import { formatSeconds } from '../../../../base/format-time.js';
-import { groupBy } from '../../../../base/maps.js';
 import { isInTestHarness } from '../../../../engine/programs/test-properties.js';
 import { US_PER_MS, type Micros } from '../../../../engine/time.js';
 import type { Host } from '../../../system/host.js';
@@ -38,7 +37,7 @@ export class CodeUnderTest {
     const ranked = this.goroutines.toSorted(
       (a, b) => Number(this.isStuck(b)) - Number(this.isStuck(a)) || b.lastRun - a.lastRun,
     );
-    const states = groupBy(ranked, (one) => `at ${positionOf(one.stack)}, ${stateOf(one)}`);
+    const states = Map.groupBy(ranked, (one) => `at ${positionOf(one.stack)}, ${stateOf(one)}`);
     return [...states].slice(0, GROUPS_SHOWN_MAX).map(([state, members]) => {
       const times = members.map(({ lastRun }) => lastRun).sort((a, b) => a - b);
       const distinct = new Set([times[0]!, times.at(-1)!].map((time) => formatSeconds(time)));

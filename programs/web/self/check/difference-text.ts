@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import type { RowDifference } from '../outcomes/compare-outcomes.js';
 import type { FieldRules } from '../outcomes/field-rules.js';
 import { flatRows, type Cell, type FlatRow } from '../outcomes/outcome.js';
@@ -45,7 +44,7 @@ export function outcomeComparison(
       };
     });
   // The two orders of pay + pay differ only in the names of the clients.
-  const mirrored = [...groupBy(all, (one) => JSON.stringify(one).replace(CLIENT_NAME, '')).values()];
+  const mirrored = [...Map.groupBy(all, (one) => JSON.stringify(one).replace(CLIENT_NAME, '')).values()];
   const more = mirrored.slice(ORDERS_SHOWN_MAX).flat().length;
   return {
     requests: involved.map(({ reply }) => {

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { FieldRules } from '../outcomes/field-rules.js';
 import type { Micros } from '../../../../engine/index.js';
 import { formatDuration, seconds } from '../../../../engine/time.js';
@@ -14,7 +13,7 @@ const REQUESTS_SHOWN = 3;
 
 /** Returns the first requests that start at one instant and are too many to compare with serial orders. */
 export function burstIn(requests: readonly CheckedRequest[]): CheckedRequest[] | undefined {
-  return [...groupBy(requests, ({ from }) => from).values()].find(({ length }) => length >= BURST_MIN);
+  return [...Map.groupBy(requests, ({ from }) => from).values()].find(({ length }) => length >= BURST_MIN);
 }
 
 /**

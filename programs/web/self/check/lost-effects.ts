@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import { compareOutcomes } from '../outcomes/compare-outcomes.js';
 import { FieldRules } from '../outcomes/field-rules.js';
 import type { ObservedOutcome } from '../outcomes/outcome.js';
@@ -32,7 +31,7 @@ export function whyLostEffectsGoUnnoticed(
   const succeeded = all.filter((i) => isSuccess(whole.replies[i]!));
   if (succeeded.length === 0) return `no request succeeded (${errorOf(whole.replies[0]!)})`;
   // A repetition may hide the loss of the first `set`, and only a repetition may show the loss of the first `increment`.
-  const omissions = [...groupBy(succeeded, (i) => steps[i]!.request).values()].flatMap((same) =>
+  const omissions = [...Map.groupBy(succeeded, (i) => steps[i]!.request).values()].flatMap((same) =>
     same.length > 1 ? [same, same.slice(0, 1)] : [same],
   );
   const remainders = omissions.map((omitted) => all.filter((i) => !omitted.includes(i)));

@@ -1,4 +1,4 @@
-import { getOrInsert, groupBy } from '../../../../base/maps.js';
+import { getOrInsert } from '../../../../base/maps.js';
 import { compareText } from '../../../../checkers/values.js';
 import { flatRows, type Cell, type ObservedOutcome } from './outcome.js';
 import { SequenceFields, type Pattern } from './sequence-fields.js';
@@ -49,7 +49,7 @@ export class FieldRules {
   ) {
     this.runTimes = new RunTimes(start);
     this.ignored = patternOfNames(ignore);
-    this.known = groupBy(
+    this.known = Map.groupBy(
       flatRows(groups.flat(2)).flatMap(({ cells }) => cells),
       ({ field }) => field,
     );
@@ -143,7 +143,7 @@ type Sample = readonly (readonly Cell[])[];
 
 function cellsByField(group: readonly ObservedOutcome[]): [string, Sample][] {
   const runs = group.map((outcome) =>
-    groupBy(
+    Map.groupBy(
       flatRows(outcome).flatMap(({ cells }) => cells),
       ({ field }) => field,
     ),

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/maps.js';
 import type { Scenario, ScenarioRun, Settings } from '../../../../harness/index.js';
 import { LINEARIZABLE } from '../check/check-run.js';
 import { requestKinds } from '../check/experiment.js';
@@ -27,7 +26,11 @@ export function seedMatrix(
   return {
     requests: [...new Set(requestKinds(scenario).map(({ name }) => name))],
     cells: [
-      ...Array.from(groupBy(faults, cellKey).values(), (all) => ({ ...all[0]!, points: all.length, experiments: 0 })),
+      ...Array.from(Map.groupBy(faults, cellKey).values(), (all) => ({
+        ...all[0]!,
+        points: all.length,
+        experiments: 0,
+      })),
       { ...cell, experiments: tried.length, worst: tried.toSorted(worstFirst)[0] },
     ],
   };

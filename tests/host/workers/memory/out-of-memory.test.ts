@@ -9,9 +9,7 @@ afterAll(() => place.remove());
 
 const LITTLE_MEMORY = { NODE_OPTIONS: '--max-old-space-size=100' };
 
-// With so small a heap, Node 24 aborts the whole process instead of ending the worker. `.ci/run all` therefore
-// runs this folder on Node 20.
-describe.skipIf(parseInt(process.versions.node) >= 24)('out of memory', NIGHTLY, () => {
+describe('out of memory', NIGHTLY, () => {
   const ALLOCATE = 'const all = []; for (;;) all.push(new Array(12_000).fill(0.5));';
 
   it('a handler that allocates without limit fails its seed, and the campaign continues', () =>

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../../base/maps.js';
 import type { ServiceQuorums } from '../../../../../engine/membership/service-quorums.js';
 import type { ReplicaSet } from '../../../../../harness/timeline/replica-sets.js';
 
@@ -57,7 +56,7 @@ export function tableOf(
   const isSafe = ({ serves, elects, doubt }: SurvivorService): boolean =>
     serves.length === requests.length && elects && doubt === 0;
   const safe = [...services].flatMap(([survivors, service]) => (isSafe(service) ? survivors : []));
-  const byFailures = groupBy(safe, countDown);
+  const byFailures = Map.groupBy(safe, countDown);
   const members = safe[0]?.length ?? 0;
   let tolerated = 0;
   let setsOfNextSize = members;
@@ -117,7 +116,7 @@ export function toleratedFailures({ table, positions, largest, election }: Quoru
 
 /** True if two sets with equally many survivors give different service. */
 export function dependsOnPositions({ table }: QuorumRule): boolean {
-  const bySize = groupBy(Object.entries(table?.services ?? {}), ([survivors]) => countDown(survivors));
+  const bySize = Map.groupBy(Object.entries(table?.services ?? {}), ([survivors]) => countDown(survivors));
   return [...bySize.values()].some(
     (entries) => new Set(entries.map(([, { serves, elects }]) => `${serves.join()} ${elects}`)).size > 1,
   );

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { getOrInsert, groupBy } from '../../../../../base/maps.js';
+import { getOrInsert } from '../../../../../base/maps.js';
 import { UsageError } from '../../../../../base/errors.js';
 import type { Micros } from '../../../../../engine/time.js';
 import { visitPeriods } from '../../../../../analysis/failure-logs/fleet/count-group.js';
@@ -35,7 +35,7 @@ export class QuorumTester {
     if (traits === undefined || traits.whyNotCounted !== null) return { ...prepared, findings: [] };
     const tables = new Map<number, QuorumTable>();
     const findings: QuorumFindings[] = [];
-    for (const [size, sets] of groupBy(traits.quorums, ({ positions }) => positions.length)) {
+    for (const [size, sets] of Map.groupBy(traits.quorums, ({ positions }) => positions.length)) {
       const times = await survivorTimes(deployment, sets, this.task.signal);
       // If the members only ever fail together, there is nothing to test.
       if (![...times.keys()].some((survivors) => survivors.includes('0') && survivors.includes('1'))) continue;

@@ -77,6 +77,12 @@ const unseededProperty = {
   message: 'Give the property a seed: fc.assert(property, { seed: 1 }).',
 };
 
+/** The type rules do not reach most tests, and a property that is not awaited lets its test pass. */
+const unawaitedProperty = {
+  selector: 'ExpressionStatement > CallExpression[callee.object.name="fc"][callee.property.name="assert"]',
+  message: 'Await the property.',
+};
+
 /** Rule options are not merged: the last configuration for a file wins, so each one gives the complete list. */
 function syntax(...restrictions) {
   return { 'eslint-js/no-restricted-syntax': ['error', noDefaultExport, ...restrictions] };
@@ -178,7 +184,7 @@ const overrides = [
   {
     // Test suites are long, flat lists of cases.
     files: ['tests/**/*.{ts,tsx}'],
-    rules: { 'max-lines-per-function': 'off', ...syntax(unseededProperty) },
+    rules: { 'max-lines-per-function': 'off', ...syntax(unseededProperty, unawaitedProperty) },
   },
   { files: ['**/*.cjs'], rules: { 'typescript/no-require-imports': 'off' } },
   {

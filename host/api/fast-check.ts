@@ -185,7 +185,7 @@ function callTypes({ clients }: Scenario): string[] {
 
 /**
  * Generates runs of a scenario, each with its own cluster, operations and faults. Pass them to `expectHolds` from
- * `splitbrain/testing`, or, if the scenario runs programs, to `expectHoldsAsync` in an `fc.asyncProperty`.
+ * `splitbrain/testing`, or, if the scenario runs programs, to `expectHoldsAsync`.
  *
  * @example
  * ```ts

@@ -106,8 +106,8 @@ export function expectHolds(
 }
 
 /**
- * Like {@link expectHolds}, but also works for a scenario of programs (see `splitbrain/runtime`). With fast-check, use
- * it in `fc.asyncProperty`.
+ * Like {@link expectHolds}, but also works for a scenario of programs (see `splitbrain/runtime`). Before fast-check 5,
+ * use it in `fc.asyncProperty`.
  *
  * @throws ScenarioFailure in the same cases as `expectHolds`
  */

@@ -11,8 +11,8 @@ import { BUILD_MS, lacksGo } from '../programs/wasm/probes.js';
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const SYSTEMS = `${ROOT}bench/matrix/systems`;
 
-function sample(items, count, seed) {
-  return fc.sample(fc.subarray(items, { minLength: count, maxLength: count }), { seed, numRuns: 1 })[0];
+async function sample(items, count, seed) {
+  return (await fc.sample(fc.subarray(items, { minLength: count, maxLength: count }), { seed, numRuns: 1 }))[0];
 }
 
 /** A line that this result has too is not specific to a cell. */
@@ -36,8 +36,8 @@ async function cellsOf(way, defects) {
 /** Runs the correct system and some broken ones in one way. */
 async function wrongCells(language, defectCount, seed) {
   const candidates = WAYS.filter((way) => way.language === language && way.hasCheck);
-  const [way] = sample(candidates, 1, seed);
-  const cells = await cellsOf(way, ['none', ...sample(Object.keys(DEFECTS), defectCount, seed)]);
+  const [way] = await sample(candidates, 1, seed);
+  const cells = await cellsOf(way, ['none', ...(await sample(Object.keys(DEFECTS), defectCount, seed))]);
   expect(cells).toHaveLength(defectCount + 1);
   return cells.filter((cell) => judge(cell, [...reference, ...cells]).startsWith('FALSE')).map(({ output }) => output);
 }

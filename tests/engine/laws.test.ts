@@ -68,9 +68,9 @@ describe.each(configs)('a %s run', (_, config) => {
   it('replays identically', () => SEEDS.forEach((seed) => assertReplaysIdentically({ ...config, seed })));
   it('can be rewound to any position', () => assertTravelsInTime(config));
   it('uses no nondeterministic globals', () => assertRunsPoisoned(config));
-  it('changes only later events when one choice is overridden', () => {
+  it('changes only later events when one choice is overridden', async () => {
     const choices = recordChoices(config).choices!.values.length;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(choices - 1), fc.double({ min: 0, max: 0.999, noNaN: true }), (position, value) => {
         assertOverrideIsLocal(config, position, value);
       }),

@@ -67,11 +67,11 @@ describe('addresses', () => {
     expect(() => scenarioOf({ 'main.js': '' }, { define: { addresses } })).toThrow(message);
   });
 
-  it('either explain an entry or accept it', () => {
+  it('either explain an entry or accept it', async () => {
     const text = fc.string({ unit: fc.constantFrom('a', '.', ':', '*', '[', ']', '1', 'localhost'), maxLength: 5 });
     const holds = (from, to) =>
       whyNoMapping(from, to) !== null || to.startsWith(new AddressMap({ [from]: to }).nodes[0]);
-    fc.assert(fc.property(text, text, holds), { seed: 1, numRuns: 500 });
+    await fc.assert(fc.property(text, text, holds), { seed: 1, numRuns: 500 });
   });
 });
 

@@ -46,7 +46,7 @@ it('a fault of a program is in effect exactly from its start to its end', async 
       .oneof(fc.tuple(outages), fc.tuple(outages, fc.constantFrom(...KINDS)))
       .map((others) => [kind, ...others]);
     const obeysLaw = async (plan) => void expect(mismatches(plan, await observe(plan), CAST, false)).toEqual([]);
-    const property = fc.asyncProperty(
+    const property = fc.property(
       kinds.filter(isModelled).chain((chosen) => plans(chosen, CAST)),
       obeysLaw,
     );
@@ -88,5 +88,5 @@ it('a withheld connection delivers nothing while a fault lasts, and then everyth
     expect(numbers).toEqual(numbers.map((_, i) => i + 1));
   };
   const chosen = fc.array(leaveItOpen, { maxLength: 2 }).chain((others) => plans(['withhold', ...others], CAST));
-  await fc.assert(fc.asyncProperty(chosen, obeysLaw), { seed: 1, numRuns: 40 });
+  await fc.assert(fc.property(chosen, obeysLaw), { seed: 1, numRuns: 40 });
 });

@@ -18,13 +18,13 @@ it.each([
   ['42["user-12345"]', undefined],
 ])('names %s as %s', (message, name) => expect(messageName(Buffer.from(message))).toBe(name));
 
-it('gives any bytes a short name or none', () => {
+it('gives any bytes a short name or none', async () => {
   const message = fc.tuple(
     fc.constantFrom('', '42["', '{"op":"'),
     fc.string({ unit: 'binary-ascii' }),
     fc.constant('"'),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(message, (parts) => /^[ -~]{0,40}$/.test(messageName(Buffer.from(parts.join(''))) ?? '')),
     { seed: 1 },
   );

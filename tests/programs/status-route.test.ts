@@ -84,11 +84,11 @@ describe('a status route', () => {
     await expect(async () => poll('follow(3)', define)).rejects.toThrow(message);
   });
 
-  it('reads any response', () => {
+  it('reads any response', async () => {
     const answer = fc
       .record({ state: fc.jsonValue(), raft: fc.jsonValue(), leader: fc.jsonValue() })
       .map((value) => JSON.stringify(value));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.string(), fc.json(), answer), (body) => {
         const sample = sampleOf(jsonOfResponse(`HTTP/1.1 200 OK\r\n\r\n${body}`), STATUS, 'n1', (id) => id);
         return Object.values(sample).every((value) => value === null || typeof value !== 'object');

@@ -168,7 +168,7 @@ describe('a lesson', () => {
     else expect(reported).toMatch(message);
   });
 
-  it('either parses or reports an error with a location, for arbitrary input', () => {
+  it('either parses or reports an error with a location, for arbitrary input', async () => {
     const part = fc.constantFrom(
       '# T\n',
       '## S\n',
@@ -182,7 +182,7 @@ describe('a lesson', () => {
       '| `x` | \\|',
     );
     const text = fc.array(fc.oneof(part, fc.string()), { maxLength: 12 }).map((parts) => parts.join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(text, (given) => {
         try {
           expect(readLesson(given, 'x.md').steps.length).toBeGreaterThan(0);

@@ -24,7 +24,7 @@ it('folds several terms in which all logs agree, if runs are not enough', () => 
   expect(cellIn(rowOf('12345678'), { from: 1, to: 7 })!.text).toBe('1–7 ×7');
 });
 
-it('always shows the first index at which two logs differ', () => {
+it('always shows the first index at which two logs differ', async () => {
   const log = fc
     .array(fc.integer({ min: 1, max: 4 }), { maxLength: 40, size: 'max' })
     .map((terms) => terms.sort().join(''));
@@ -33,5 +33,5 @@ it('always shows the first index at which two logs differ', () => {
     const columns = foldedColumns([rowOf(common + a), rowOf(common + b)], room, []);
     expect(columns.map(({ from }) => from)).toContain(common.length + 1);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

@@ -159,9 +159,9 @@ describe.skipIf(browserMissing)("the user's work", () => {
     const names = Object.keys(actions);
     const sequences = fc.tuple(
       fc.shuffledSubarray(names, { minLength: names.length }),
-      fc.infiniteStream(fc.constantFrom(...Object.keys(INTERRUPTIONS))),
+      fc.iterator(fc.constantFrom(...Object.keys(INTERRUPTIONS)), { minLength: Infinity }),
     );
-    const [order, interruptions] = fc.sample(sequences, { seed, numRuns: 1, unbiased: true })[0]!;
+    const [order, interruptions] = (await fc.sample(sequences, { seed, numRuns: 1, plugins: [fc.unbiased()] }))[0]!;
     const opened = await openPage(browser, file === undefined ? await shippedPage() : textOf(file), {}, address);
     onTestFinished(() => opened.close());
     const { page } = opened;

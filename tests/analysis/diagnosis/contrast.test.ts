@@ -13,7 +13,7 @@ it('names the part of a long value that has changed', () => {
   expect(change).toEqual({ name: 'log[11].term', was: '1', is: '2' });
 });
 
-it('never shows two different values alike', () => {
+it('never shows two different values alike', async () => {
   const padding = 'x'.repeat(200);
   const wrappers: readonly ((value: Plain) => Plain)[] = [
     (value) => [padding, value],
@@ -28,5 +28,5 @@ it('never shows two different values alike', () => {
     const { was, is } = contrast('field', wrap(before), wrap(after), FORMATS);
     expect(was).not.toBe(is);
   });
-  fc.assert(law, { seed: 1, numRuns: 300 });
+  await fc.assert(law, { seed: 1, numRuns: 300 });
 });

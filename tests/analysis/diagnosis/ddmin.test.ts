@@ -17,7 +17,7 @@ function failing(groups: readonly (readonly number[])[]): {
 it('returns a failing list from which no single item can be removed', async () => {
   const group = fc.uniqueArray(fc.nat(59), { maxLength: 6 });
   await fc.assert(
-    fc.asyncProperty(fc.array(group, { minLength: 1, maxLength: 3 }), async (groups) => {
+    fc.property(fc.array(group, { minLength: 1, maxLength: 3 }), async (groups) => {
       const { fails, first } = failing(groups);
       const left = await ddmin(items, first);
       expect(fails(left)).toBe(true);

@@ -19,6 +19,7 @@ import { writtenOut } from '../../../analysis/diagnosis/shrink/explicit-plan.js'
 import { fewerNodes } from '../../../analysis/diagnosis/shrink/node-names.js';
 import { tryRepro } from '../../../analysis/diagnosis/shrink/try-repro.js';
 import { proxy, register, smallSystem, store } from '../search/small-systems.js';
+import { checkProperty } from '../../check-property.js';
 
 const script = [
   { at: 0, client: 'c1', request: 'write', args: { key: 'x', value: 1 } },
@@ -168,11 +169,11 @@ describe('other tools on a composed system', () => {
     });
   });
 
-  it('lets fast-check find the store that forgets', () => {
+  it('lets fast-check find the store that forgets', async () => {
     const clients = { count: 2, operations: [{ request: 'read' }, { request: 'write' }] };
     const scenario = smallSystem({ clients, check: register });
     const property = fc.property(runs(scenario), (run) => expectHolds(scenario, run, { page: false }));
-    const { counterexample } = fc.check(property, { seed: 1, numRuns: 200, endOnFailure: true });
+    const { counterexample } = await checkProperty(property, { seed: 1, numRuns: 200, endOnFailure: true });
     expect(counterexample![0].plan!.faults).toContainEqual(expect.objectContaining({ do: 'crash' }));
   });
 });

@@ -153,7 +153,7 @@ describe('the suspect of a lost write', () => {
   });
 });
 
-it('a crash names exactly the fields that it has lost, and calls only a reordered disk reordered', () => {
+it('a crash names exactly the fields that it has lost, and calls only a reordered disk reordered', async () => {
   const FIELDS = ['a', 'b', 'c'];
   const steps = fc.array(fc.subarray(FIELDS, { minLength: 1 }), { minLength: 1, maxLength: 4 });
   const seen = new Set<string>();
@@ -200,6 +200,6 @@ it('a crash names exactly the fields that it has lost, and calls only a reordere
     );
     expect(effect === 'none').toBe(isPrefix);
   });
-  fc.assert(law, { seed: 1, numRuns: 100 });
+  await fc.assert(law, { seed: 1, numRuns: 100 });
   expect([...seen].sort()).toEqual(['none', 'reordered', 'torn']);
 });

@@ -332,9 +332,9 @@ describe('a packet of an unknown protocol', () => {
     [new Uint8Array(13), `data ${'00 '.repeat(12)}… (13 bytes)`],
   ])('%j is shown as %s', (data, words) => expect(inWords(data)).toBe(words));
 
-  test('is one short, printable line', () => {
+  test('is one short, printable line', async () => {
     const data = fc.oneof(fc.uint8Array({ size: 'large' }), fc.string({ unit: 'binary-ascii', size: 'large' }));
-    fc.assert(
+    await fc.assert(
       fc.property(data, (one) => /^\P{Cc}{4,100}$/u.test(inWords(one))),
       { seed: 1, numRuns: 300 },
     );

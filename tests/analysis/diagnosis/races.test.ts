@@ -45,10 +45,10 @@ it.each([
   expect(namedTables(sql)).toEqual(tables);
 });
 
-it('finds only names that a statement contains, however it is cut off', () => {
+it('finds only names that a statement contains, however it is cut off', async () => {
   const words = fc.array(fc.constantFrom('from', 'into', 'update', 'only', '.', '(', '"', "'", 't'));
   const property = fc.property(words, (some) =>
     namedTables(some.join(' ')).every((name) => some.join(' ').includes(name)),
   );
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

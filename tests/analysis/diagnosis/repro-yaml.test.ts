@@ -64,7 +64,7 @@ overrides: # exceptions, each a number in [0, 1) or "default"
     expect(readRepro(JSON.stringify(recovering), 'old.json')).toEqual(recovering);
   });
 
-  it('preserves any string', () => {
+  it('preserves any string', async () => {
     const parts = fc.constantFrom(
       'a',
       '1',
@@ -88,7 +88,7 @@ overrides: # exceptions, each a number in [0, 1) or "default"
       fc.string({ unit: 'binary' }),
       fc.array(parts, { maxLength: 5 }).map((all) => all.join('')),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (text) => {
         const script = [{ at: 0, client: 'c1', request: 'write', args: { [text]: text } }];
         expect(readRepro(reproYaml({ ...repro, script }), 'r.yaml').script).toEqual(script);

@@ -54,13 +54,13 @@ describe('a repro', () => {
     expect(problem(JSON.stringify({ ...whole, ...change }, null, 2))).toMatch(message);
   });
 
-  it('reports a location for any corruption of the file', () => {
+  it('reports a location for any corruption of the file', async () => {
     const edits = fc.record({
       at: fc.nat(text.length),
       cut: fc.nat(30),
       put: fc.oneof(fc.string(), fc.constantFrom('[', '{', '"', '1e999', '\t', '&a *a')),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(edits, { minLength: 1, maxLength: 3 }), (changes) => {
         const changed = changes.reduce((old, { at, cut, put }) => old.slice(0, at) + put + old.slice(at + cut), text);
         const found = problem(changed);

@@ -23,7 +23,7 @@ async function subsetOf(count: number, needed: readonly number[], neededMax = In
 
 describe('likelySubset', () => {
   test('keeps exactly the needed items', async () => {
-    const property = fc.asyncProperty(fc.subarray([...Array(40).keys()]), async (needed) => {
+    const property = fc.property(fc.subarray([...Array(40).keys()]), async (needed) => {
       expect((await subsetOf(40, needed)).smallest).toEqual(needed);
     });
     await fc.assert(property, { seed: 1, numRuns: 50 });

@@ -47,8 +47,8 @@ describe('a date', () => {
     '',
   ])('is not read from %j', (text) => expect(dateIn(text)).toBeNull());
 
-  it('is parsed like the Date class prints it', () => {
-    fc.assert(
+  it('is parsed like the Date class prints it', async () => {
+    await fc.assert(
       fc.property(fc.date({ min: new Date(0), max: new Date('2399-12-31'), noInvalidDate: true }), (date) => {
         expect(dateIn(date.toISOString())!.seconds).toBeCloseTo(date.getTime() / 1_000, 4);
         expect(dateIn(date.toUTCString())!.seconds).toBe(Math.floor(date.getTime() / 1_000));
@@ -57,7 +57,7 @@ describe('a date', () => {
     );
   });
 
-  it('is parsed or rejected, whatever the text', () => {
+  it('is parsed or rejected, whatever the text', async () => {
     const part = fc.constantFrom(
       '2003',
       '09',
@@ -76,7 +76,7 @@ describe('a date', () => {
       'h',
       'P',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(part, { maxLength: 12 }), (parts) => {
         expect([dateIn(parts.join(''))?.seconds ?? 0, lengthIn(parts.join('')) ?? 0].every(Number.isFinite)).toBe(true);
       }),

@@ -64,9 +64,9 @@ describe('against the Markov model of exponential failures and repairs', () => {
   });
 });
 
-it('counts the same downtime as a scan of every instant', () => {
+it('counts the same downtime as a scan of every instant', async () => {
   const times = fc.uniqueArray(fc.integer({ min: 0, max: 20 }), { minLength: 4, maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(times, { minLength: 5, maxLength: 5 }), (all) => {
       const sorted = all.map((own) => own.toSorted((a, b) => a - b) as [number, number, number, number]);
       const machines = sorted.map(([a, b, c, d], i) => machine(`m${i}`, [a, b], [c, d]));

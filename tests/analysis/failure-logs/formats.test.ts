@@ -125,12 +125,12 @@ describe('a disk failure log', () => {
 describe('the input of a failure trace', () => {
   const table = 'start_time;end_time;service\r\n0,5;10;"web\r\nserver"\r\n20;30;"a ""b"""\r\n#REF!;1;x';
 
-  it('can come in chunks of any size, with any line endings', () => {
+  it('can come in chunks of any size, with any line endings', async () => {
     const whole = table.replace('#REF!', '0');
     const expected = outagesIn(whole.replaceAll('\r\n', '\n'));
     expect(expected.outages.map(([node]) => node)).toEqual(['x', 'web\nserver', 'a "b"']);
     const text = fc.constantFrom(whole, whole.replaceAll('\r\n', '\r'), whole.replaceAll('\r\n', '\n'));
-    fc.assert(
+    await fc.assert(
       fc.property(text, fc.integer({ min: 1, max: 40 }), (given, size) => {
         const pieces = Array.from({ length: Math.ceil(given.length / size) }, (_, at) =>
           given.slice(at * size, (at + 1) * size),
@@ -185,9 +185,9 @@ describe('time zones', () => {
   });
 });
 
-it('the radix sort agrees with a comparison sort', () => {
+it('the radix sort agrees with a comparison sort', async () => {
   const numbers = fc.array(fc.oneof(fc.double({ noNaN: true, min: 0 }), fc.integer({ min: -5, max: 1_000 })));
-  fc.assert(
+  await fc.assert(
     fc.property(numbers, (given) => {
       const places = [...given.keys()].sort((a, b) => given[a]! - given[b]! || a - b);
       expect([...ascending(Float64Array.from(given, (number) => number + 0))]).toEqual(places);

@@ -105,7 +105,7 @@ describe('each fault has its own start and end', () => {
     expect(scheduleOf(operations)).toEqual(schedule);
   });
 
-  it('agrees with a model of the processes, for any order of kill, start, pause and resume', () => {
+  it('agrees with a model of the processes, for any order of kill, start, pause and resume', async () => {
     const NEXT: Record<string, Record<string, string>> = {
       kill: { up: 'crash', pause: 'crash' },
       start: { crash: 'up' },
@@ -127,7 +127,7 @@ describe('each fault has its own start and end', () => {
         }
       }
     };
-    fc.assert(fc.property(fc.array(step, { maxLength: 12 }), agrees), { seed: 1, numRuns: 200 });
+    await fc.assert(fc.property(fc.array(step, { maxLength: 12 }), agrees), { seed: 1, numRuns: 200 });
   });
 
   it('a crash in a history of splitbrain is drawn until its restart', () => {
@@ -256,7 +256,7 @@ describe('every operation is counted', () => {
     ]);
   });
 
-  it('and any operations give a valid scenario', () => {
+  it('and any operations give a valid scenario', async () => {
     // oxfmt-ignore
     const f = fc.constantFrom('kill', 'start', 'stop', 'pause', 'resume', 'restart', 'start-partition', 'stop-partition',
       'start-packet', 'bump', 'strobe-clock', 'reset', 'grow', 'shrink', 'leave', 'bitflip', 'stop-node');
@@ -270,6 +270,6 @@ describe('every operation is counted', () => {
       expect(nemesis.replayed + nemesis.withoutEffect + untold.length).toBe(steps.length);
       defineScenario({ protocol: raft, name: 'any', summary: 'Any.', nodes: nodeCount, until: '100s', faults });
     };
-    fc.assert(fc.property(fc.array(fc.tuple(f, value), { maxLength: 8 }), isValid), { seed: 1, numRuns: 300 });
+    await fc.assert(fc.property(fc.array(fc.tuple(f, value), { maxLength: 8 }), isValid), { seed: 1, numRuns: 300 });
   });
 });

@@ -73,7 +73,7 @@ function seenOf(record: FailureRecord, network: KnownNetwork, rows: readonly Pro
   });
 }
 
-it('the events of two logs are the events of their concatenation', () => {
+it('the events of two logs are the events of their concatenation', async () => {
   const property = fc.property(recipes(CUT_KINDS), probers, seeds, (recipe, prober, seed) => {
     const [first, second] = [seed, seed + 1].map((own) => probeRows(knownNetwork(recipe, own), prober, seed));
     const both = countsOf(read([...first!, ...shifted(second!, SLOT_SECONDS * recipe.kinds.length)], prober));
@@ -81,10 +81,10 @@ it('the events of two logs are the events of their concatenation', () => {
     for (const name of ['outages', 'cuts', 'complete', 'partial', 'oneWay'] as const)
       expect(both[name], name).toBe(sumOf(parts, (counts) => counts[name]));
   });
-  fc.assert(property, { seed: 1, numRuns: RUNS });
+  await fc.assert(property, { seed: 1, numRuns: RUNS });
 });
 
-it('a log that is repeated 25 times has 25 times its events, even if they last for one round', () => {
+it('a log that is repeated 25 times has 25 times its events, even if they last for one round', async () => {
   const rounds = fc.record({ tool: tools, intervalSeconds: fc.constantFrom(120, 60), isStaggered: fc.constant(false) });
   const property = fc.property(recipes(EVENT_KINDS), rounds, seeds, (drawn, prober, seed) => {
     // So few packets cannot show the rate of a burst, and one lost ping in one direction is random loss.
@@ -98,10 +98,10 @@ it('a log that is repeated 25 times has 25 times its events, even if they last f
     const repeated = Array.from({ length: 25 }, (_, copy) => shifted(rows, copy * seconds)).flat();
     expect(countsOf(read(repeated, prober))).toEqual(times(countsOf(read(rows, prober)), 25));
   });
-  fc.assert(property, { seed: 1, numRuns: RUNS });
+  await fc.assert(property, { seed: 1, numRuns: RUNS });
 });
 
-it('reordering the rows, renaming the sites and shifting the times change no count', () => {
+it('reordering the rows, renaming the sites and shifting the times change no count', async () => {
   const property = fc.property(recipes(EVENT_KINDS), probers, seeds, (recipe, prober, seed) => {
     const rows = probeRows(knownNetwork(recipe, seed), prober, seed);
     const { fraction } = new Draws(seed, 'order');
@@ -111,10 +111,10 @@ it('reordering the rows, renaming the sites and shifting the times change no cou
       .sort((a, b) => a.rank - b.rank);
     expect(countsOf(read(changed, prober))).toEqual(countsOf(read(rows, prober)));
   });
-  fc.assert(property, { seed: 1, numRuns: RUNS });
+  await fc.assert(property, { seed: 1, numRuns: RUNS });
 });
 
-it('a cut or a reboot of six rounds is found, with its length, at that rate of probes and at higher ones', () => {
+it('a cut or a reboot of six rounds is found, with its length, at that rate of probes and at higher ones', async () => {
   const property = fc.property(recipes(CUT_KINDS), probers, seeds, (recipe, prober, seed) => {
     const network = knownNetwork(recipe, seed);
     const rows = probeRows(network, prober, seed);
@@ -124,10 +124,10 @@ it('a cut or a reboot of six rounds is found, with its length, at that rate of p
     const countOf = (...kinds: string[]): number => recipe.kinds.filter((kind) => kinds.includes(kind)).length;
     expect(countsOf(record)).toMatchObject({ outages: countOf('reboot'), oneWay: countOf('one-way'), lossPeriods: 0 });
   });
-  fc.assert(property, { seed: 1, numRuns: RUNS });
+  await fc.assert(property, { seed: 1, numRuns: RUNS });
 });
 
-it('a burst of a few hundred packets is found as loss, at about its rate', () => {
+it('a burst of a few hundred packets is found as loss, at about its rate', async () => {
   const property = fc.property(
     recipes(['burst']),
     tools,
@@ -144,7 +144,7 @@ it('a burst of a few hundred packets is found as loss, at about its rate', () =>
       expect(sumOf(summariseLinks(record).pairs, ({ cutSeconds }) => cutSeconds)).toBeLessThan(10);
     },
   );
-  fc.assert(property, { seed: 1, numRuns: RUNS });
+  await fc.assert(property, { seed: 1, numRuns: RUNS });
 });
 
 it.each(Object.keys(TOOLS) as Prober['tool'][])(
@@ -165,17 +165,17 @@ it.each(Object.keys(TOOLS) as Prober['tool'][])(
   },
 );
 
-it('a column of losses that repeats what the latencies show changes no count', () => {
+it('a column of losses that repeats what the latencies show changes no count', async () => {
   const property = fc.property(recipes(CUT_KINDS), probers, seeds, (recipe, drawn, seed) => {
     const prober = { ...drawn, tool: 'ping' } as const;
     const rows = probeRows(knownNetwork({ ...recipe, usualLoss: 0.05 }, seed), prober, seed);
     const withLosses = rows.map((row) => ({ ...row, cells: `${row.cells === '' ? 100 : 0},${row.cells}` }));
     expect(countsOf(read(withLosses, { ...prober, tool: 'smokeping' }))).toEqual(countsOf(read(rows, prober)));
   });
-  fc.assert(property, { seed: 1, numRuns: RUNS });
+  await fc.assert(property, { seed: 1, numRuns: RUNS });
 });
 
-it('with --missing lost, a log without its lost probes has the same cuts', () => {
+it('with --missing lost, a log without its lost probes has the same cuts', async () => {
   const property = fc.property(recipes(['cut', 'isolation', 'one-way']), probers, seeds, (recipe, drawn, seed) => {
     const prober = { ...drawn, tool: 'ping' } as const;
     const rows = probeRows(knownNetwork(recipe, seed), prober, seed);
@@ -184,5 +184,5 @@ it('with --missing lost, a log without its lost probes has the same cuts', () =>
     const { cuts, complete, oneWay } = countsOf(read(rows, prober));
     expect(countsOf(read(replies, prober, { missing: 'lost' }))).toMatchObject({ cuts, complete, oneWay });
   });
-  fc.assert(property, { seed: 1, numRuns: RUNS });
+  await fc.assert(property, { seed: 1, numRuns: RUNS });
 });

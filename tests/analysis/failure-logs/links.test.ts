@@ -69,7 +69,7 @@ describe('intervals', () => {
     { minLength: 1, maxLength: 25, size: 'max' },
   );
 
-  it('give the partitions that a scan of every second finds', () => {
+  it('give the partitions that a scan of every second finds', async () => {
     const property = fc.property(cuts, fc.constantFrom('both', 'one-way'), (all, direction) => {
       const rows = all.map(({ source, target, start, length }) => [source, target, start, start + length].join());
       const record = readRecord(['src,dst,start,end', ...rows].join('\n'), 'x.csv', { direction });
@@ -97,7 +97,7 @@ describe('intervals', () => {
           seconds: seconds.filter((kinds) => kinds[kind]).length,
         });
     });
-    fc.assert(property, { seed: 1, numRuns: 100 });
+    await fc.assert(property, { seed: 1, numRuns: 100 });
   });
 
   it('apply to both directions, unless the list has a cut once for each', () => {
@@ -133,7 +133,7 @@ describe('bad input', () => {
     expect(errorOf(text)).toMatch(new RegExp(`the file is .*${kind}.*cannot be imported`));
   });
 
-  it('is read or refused, and never crashes a reader', () => {
+  it('is read or refused, and never crashes a reader', async () => {
     const lines = mesh('time,source,target,status,rtt_ms,loss', () => 'up,20,0', SITES, 4).split('\n');
     const cell = fc.constantFrom(
       '',
@@ -169,6 +169,6 @@ describe('bad input', () => {
         }
       },
     );
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    await fc.assert(property, { seed: 1, numRuns: 300 });
   });
 });

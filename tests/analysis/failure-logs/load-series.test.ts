@@ -33,7 +33,7 @@ it.each([
   expect(() => readLoadSeries(text, 'load')).toThrow(message);
 });
 
-it('returns finite samples or a usage error for a damaged file', () => {
+it('returns finite samples or a usage error for a damaged file', async () => {
   const property = fc.property(
     fc.constantFrom(...FILES),
     fc.nat(110),
@@ -49,5 +49,5 @@ it('returns finite samples or a usage error for a damaged file', () => {
       }
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });

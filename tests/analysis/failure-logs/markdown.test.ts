@@ -45,7 +45,7 @@ describe.each(READERS)('a Markdown table of %s', (_, csv, read) => {
   });
 });
 
-it('a damaged Markdown table is read or refused, and never crashes the reader', () => {
+it('a damaged Markdown table is read or refused, and never crashes the reader', async () => {
   const text = markdown(READERS[0]![1], '|', '---', '**');
   const damage = fc.tuple(
     fc.nat(text.length),
@@ -59,7 +59,7 @@ it('a damaged Markdown table is read or refused, and never crashes the reader', 
       return error instanceof UsageError;
     }
   };
-  fc.assert(fc.property(damage, isHandled), { seed: 1, numRuns: 200 });
+  await fc.assert(fc.property(damage, isHandled), { seed: 1, numRuns: 200 });
 });
 
 describe('a row of numbers', () => {

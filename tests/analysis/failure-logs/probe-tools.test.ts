@@ -166,7 +166,7 @@ describe.each([
 it.each([
   ['ping', [...minute((number) => [notice(number)]), ...summary(60)]],
   ['mtr', mtrReports([])],
-])('the output of %s is read or refused, whatever its numbers and its order', (_, lines) => {
+])('the output of %s is read or refused, whatever its numbers and its order', async (_, lines) => {
   const line = fc.nat(lines.length - 1);
   const number = fc.constantFrom('', '0', '1', '-1', '999', '99999999999', '1e308', '0.000001', 'x', '"');
   const edits = fc.array(fc.tuple(line, line, fc.nat(12), number), { maxLength: 8 });
@@ -186,5 +186,5 @@ it.each([
       if (!(error instanceof UsageError)) throw error;
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });

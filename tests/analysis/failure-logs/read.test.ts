@@ -66,7 +66,7 @@ describe('a failure trace', () => {
     expect(() => read(text)).toThrow(message);
   });
 
-  it('is parsed or rejected with a usage error, whatever it contains', () => {
+  it('is parsed or rejected with a usage error, whatever it contains', async () => {
     const part = fc.constantFrom(
       'start_time,end_time\n',
       '1,0\n',
@@ -92,7 +92,7 @@ describe('a failure trace', () => {
       'time,event,node\n',
     );
     const text = fc.array(fc.oneof(part, fc.string()), { maxLength: 20 }).map((parts) => parts.join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(text, (given) => {
         try {
           expect(summariseRecord(readRecord(given, 'x')).availability).toBeLessThanOrEqual(1);

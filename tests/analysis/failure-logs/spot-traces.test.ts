@@ -38,8 +38,8 @@ describe('counts of spot instances', () => {
     });
   });
 
-  it('leave as many nodes down as the count is below the peak', () => {
-    fc.assert(
+  it('leave as many nodes down as the count is below the peak', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(6), { minLength: 1 }), (data) => {
         const { outages } = readTrace(counts(data));
         expect(data.map((_, i) => Math.max(1, ...data) - downAt(outages, 60 * i + 30))).toEqual(data);
@@ -125,8 +125,8 @@ describe('spot instances that are added and removed', () => {
     );
   });
 
-  it('leave as many nodes down as the fleet is below its peak so far', () => {
-    fc.assert(
+  it('leave as many nodes down as the fleet is below its peak so far', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.option(fc.nat(), { freq: 2 })), (steps) => {
         const running = ['first'];
         const sizes = [1];

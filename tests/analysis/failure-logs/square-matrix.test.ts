@@ -65,17 +65,17 @@ describe('a square of latencies with a diagonal', () => {
     expect(() => read(text)).toThrow(message);
   });
 
-  it('is read exactly, whatever its size and values', () => {
+  it('is read exactly, whatever its size and values', async () => {
     const positions = fc.uniqueArray(fc.integer({ min: 0, max: 500 }), { minLength: 3, maxLength: 30 });
     const isReadExactly = (sites: number[], own: number): void => {
       const ms = sites.map((from) => sites.map((to) => (from === to ? own : 10 + Math.abs(from - to))));
       expect(isDetected(textOf(ms))).toBe(true);
       expect(read(textOf(ms)).ms).toEqual(ms);
     };
-    fc.assert(fc.property(positions, fc.nat(9), isReadExactly), { seed: 1, numRuns: 40 });
+    await fc.assert(fc.property(positions, fc.nat(9), isReadExactly), { seed: 1, numRuns: 40 });
   });
 
-  it('is either read or refused with a message, whatever its cells', () => {
+  it('is either read or refused with a message, whatever its cells', async () => {
     const cell = fc.constantFrom('0', '1', '2.5', '40', '41', '-1', '-3', '', '-', 'a', 'b', '7 ms');
     const isHandled = (rows: string[][]): void => {
       try {
@@ -86,6 +86,6 @@ describe('a square of latencies with a diagonal', () => {
       }
     };
     const rows = fc.array(fc.array(cell, { minLength: 2, maxLength: 4 }), { maxLength: 5 });
-    fc.assert(fc.property(rows, isHandled), { seed: 1, numRuns: 500 });
+    await fc.assert(fc.property(rows, isHandled), { seed: 1, numRuns: 500 });
   });
 });

@@ -216,14 +216,14 @@ describe('severities', () => {
     expect(readTrace('start,end,impact (%)\n0,100,50\n900,1000,25').availability).toBe(0.925);
   });
 
-  it('of overlapping outages combine to the larger share at each moment', () => {
+  it('of overlapping outages combine to the larger share at each moment', async () => {
     const interval = fc.tuple(
       fc.nat(30),
       fc.nat(10),
       fc.constantFrom(0, 0.25, 0.5, 1),
       fc.constantFrom('a', 'b', 'c', 'd'),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(interval, { minLength: 1 }), (rows) => {
         const lines = rows.map(([from, length, share, node]) => `${from},${from + length},${share},${node}`);
         const record = readRecord(['start_time,end_time,status,service', ...lines].join('\n'), 'x');
@@ -294,13 +294,13 @@ describe('a table of states', () => {
     },
   );
 
-  it('gives the same outages in any row order', () => {
+  it('gives the same outages in any row order', async () => {
     const sample = fc.tuple(fc.nat(40), fc.constantFrom('a', 'b'), fc.constantFrom('up', 'down'));
     const samples = fc.uniqueArray(sample, { minLength: 1, selector: ([time, node]) => `${time}${node}` });
     const outagesOf = (given: readonly unknown[][]) =>
       // The first row keeps the table from being a snapshot, with one row for each node.
       readTrace(['time,node,state', '-1,a,up', '-1,b,up', ...given].join('\n')).outages;
-    fc.assert(
+    await fc.assert(
       fc.property(
         samples,
         (given) => void expect(outagesOf(given)).toEqual(outagesOf(given.toSorted(([a], [b]) => a - b))),
@@ -363,9 +363,9 @@ describe('JSON', () => {
     ['rows as arrays', pretty(records.map(Object.values)), { columns: { node: ['1'], start: ['2'], end: ['3'] } }],
   ])('is read as %s', (_, text, options) => expect(readTrace(text, options).outages).toEqual(EXPECTED));
 
-  it('is cut into the same values in chunks of any size', () => {
+  it('is cut into the same values in chunks of any size', async () => {
     const value = fc.dictionary(fc.string(), fc.jsonValue({ maxDepth: 2 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(value), fc.string(), fc.integer({ min: 1, max: 30 }), (items, other, size) => {
         const found: unknown[] = [];
         const splitter = new JsonSplitter(

@@ -30,7 +30,7 @@ it('rejects a page without a run element', () => {
   expect(() => embedRun('<html></html>', record)).toThrow(/no <script type="application\/json" id="run">/);
 });
 
-it('keeps arbitrary strings inside the script element', () => {
+it('keeps arbitrary strings inside the script element', async () => {
   const nasty = fc.oneof(
     fc.string(),
     fc.constantFrom(
@@ -49,7 +49,7 @@ it('keeps arbitrary strings inside the script element', () => {
       '\\u003c',
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(nasty, { maxLength: 8 }), (parts) => {
       const scenario = parts.join('');
       const page = embedRun(PAGE, { header: { scenario }, events: [] } as unknown as RunRecord);

@@ -30,7 +30,7 @@ faults:
  * Calls `check` for the whole run, and for random time ranges that start and end at or within a few microseconds of an
  * event.
  */
-function forStretches(model: RunModel, check: (stretch: Stretch) => void): void {
+async function forStretches(model: RunModel, check: (stretch: Stretch) => void): Promise<void> {
   const times = model.events.filter(({ node }) => node !== null).map(({ time }) => time);
   const margin = fc.constantFrom(0, 1, 7, 500);
   const stretch = fc
@@ -39,15 +39,19 @@ function forStretches(model: RunModel, check: (stretch: Stretch) => void): void 
       from: Math.max(0, times[at]! - before),
       until: (times[at + length] ?? model.endTime) + after,
     }));
-  fc.assert(fc.property(stretch, check), { seed: 1, numRuns: 12, examples: [[{ from: 0, until: model.endTime }]] });
+  await fc.assert(fc.property(stretch, check), {
+    seed: 1,
+    numRuns: 12,
+    examples: [[{ from: 0, until: model.endTime }]],
+  });
 }
 
 describe.each(Object.entries(RUNS))('a run with %s', (_, model) => {
   const isIn = ({ from, until }: Stretch, time: number): boolean => time >= from && time <= until;
 
-  it('exports every time range as a valid ShiViz log that preserves events and causal order', () => {
+  it('exports every time range as a valid ShiViz log that preserves events and causal order', async () => {
     const whole = [...vectorClocks(model.events)];
-    forStretches(model, (stretch) => {
+    await forStretches(model, (stretch) => {
       const file = EXPORTS.shiviz.text(model, stretch);
       expect(shivizProblems(file)).toEqual([]);
       const order = (clocks: readonly Readonly<Record<string, number>>[]): string[] =>
@@ -63,9 +67,9 @@ describe.each(Object.entries(RUNS))('a run with %s', (_, model) => {
     });
   });
 
-  it('exports every time range as a valid Perfetto trace with a flow for each message', () => {
+  it('exports every time range as a valid Perfetto trace with a flow for each message', async () => {
     const sentAt = (msg: number): number => model.timeOf(model.messages.sends.get(msg)!);
-    forStretches(model, (stretch) => {
+    await forStretches(model, (stretch) => {
       const file = EXPORTS.perfetto.text(model, stretch);
       expect(perfettoProblems(file)).toEqual([]);
       const delivered = model.events.filter(

@@ -16,8 +16,8 @@ describe('untrusted text', () => {
   it.each(['naïve', '🙈', '東京', 'a b', '\\n', 'é', ''])('is unchanged if it has no control characters: %s', (text) =>
     expect(legible(text)).toBe(text),
   );
-  it('never contains control characters after escaping, and stays valid JSON', () => {
-    fc.assert(
+  it('never contains control characters after escaping, and stays valid JSON', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         expect(legible(text)).not.toMatch(actedOn);
         expect(JSON.parse(legible(JSON.stringify(text)))).toBe(text);

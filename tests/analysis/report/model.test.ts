@@ -40,12 +40,12 @@ describe('node states', () => {
     }
   });
 
-  it('do not depend on the order in which events are visited', () => {
+  it('do not depend on the order in which events are visited', async () => {
     const { events, header } = record;
     const forwards = new NodeStates(events, header.nodes);
     const images = events.map((_, at) => forwards.at(at));
     const jumping = new NodeStates(events, header.nodes);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: events.length - 1 }), (at) => {
         expect([...jumping.at(at)]).toEqual([...(images[at] ?? [])]);
       }),
@@ -112,9 +112,9 @@ describe('messages', () => {
     ]);
   });
 
-  it('are found by the interval index exactly as by a linear scan', () => {
+  it('are found by the interval index exactly as by a linear scan', async () => {
     const interval = fc.tuple(fc.nat(300), fc.nat(40));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(interval, { maxLength: 400 }), fc.nat(320), fc.nat(60), (items, from, width) => {
         const sorted = items.sort((a, b) => a[0] - b[0]);
         const begins = Float64Array.from(sorted, ([begin]) => begin);

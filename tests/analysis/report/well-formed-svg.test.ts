@@ -102,14 +102,14 @@ const PICTURES = {
   parts: (text: string) => exported('parts-svg', text),
 };
 
-test.each(Object.entries(PICTURES))('the SVG of the %s is well-formed, whatever its text', (_, draw) => {
+test.each(Object.entries(PICTURES))('the SVG of the %s is well-formed, whatever its text', async (_, draw) => {
   const isWellFormed = fc.property(userText, (text) => {
     for (const svg of draw(text)) {
       expect(svg).toContain(MARKER);
       parse(svg);
     }
   });
-  fc.assert(isWellFormed, { seed: 1, numRuns: 25, examples: SPECIAL.map((piece): [string] => [MARKER + piece]) });
+  await fc.assert(isWellFormed, { seed: 1, numRuns: 25, examples: SPECIAL.map((piece): [string] => [MARKER + piece]) });
 });
 
 test.each([']]>', '&nbsp;', '\0'])('the parser rejects %j in text', (text) => {

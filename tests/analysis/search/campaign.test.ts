@@ -84,7 +84,7 @@ describe('a campaign', () => {
   it('gives the same result regardless of the number and speed of workers', async () => {
     const paces = fc.func(fc.integer({ min: 0, max: 1000 }));
     await fc.assert(
-      fc.asyncProperty(shapes, fc.integer({ min: 2, max: 6 }), paces, async (shape, workers, pace) => {
+      fc.property(shapes, fc.integer({ min: 2, max: 6 }), paces, async (shape, workers, pace) => {
         expect(await campaign(shape, workers, pace)).toEqual(await campaign(shape, 1, () => 0));
       }),
       { seed: 1, numRuns: 100 },
@@ -94,7 +94,7 @@ describe('a campaign', () => {
   it('resumes from a saved state as if it had never been interrupted', async () => {
     const cut = fc.integer({ min: 0, max: 120 });
     await fc.assert(
-      fc.asyncProperty(shapes, cut, async (shape, runs) => {
+      fc.property(shapes, cut, async (shape, runs) => {
         const before = await campaign(shape, 2, () => 0, { runs: Math.min(runs, shape.runs) });
         const from = JSON.parse(JSON.stringify(before)) as CampaignState;
         expect(await campaign(shape, 3, () => 0, { from })).toEqual(await campaign(shape, 1, () => 0));
@@ -105,7 +105,7 @@ describe('a campaign', () => {
 
   it('gives the same result when split into shards and merged', async () => {
     await fc.assert(
-      fc.asyncProperty(shapes, fc.integer({ min: 1, max: 5 }), async ({ failing }, of) => {
+      fc.property(shapes, fc.integer({ min: 1, max: 5 }), async ({ failing }, of) => {
         const shape = { runs: 12, failuresMax: 100, failing };
         const shards = await Promise.all(
           Array.from({ length: of }, (_, shard) => campaign(shape, 2, () => 0, { shard, of })),

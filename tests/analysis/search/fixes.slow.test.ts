@@ -77,7 +77,7 @@ describe('a variation', () => {
     return { ...ABOUT, plan, property: 'progress' } as Repro;
   };
 
-  it('is valid, keeps separate faults apart, and keeps the time to recover', () => {
+  it('is valid, keeps separate faults apart, and keeps the time to recover', async () => {
     const property = fc.property(gaps, fc.integer({ min: 1, max: 200 }), (times, number) => {
       const repro = twoFaults(times);
       const { faults, until } = withPlan(raft, variationOf(repro, freedomOf(raft, repro), number).plan!);
@@ -86,7 +86,7 @@ describe('a variation', () => {
       expect(second.at).toBeGreaterThan(first.at + first.for);
       expect(until - second.at - second.for).toBeGreaterThanOrEqual(times[4]);
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 
   it('is not made of requests whose contexts came from replies', () => {

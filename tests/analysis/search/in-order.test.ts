@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { inOrder } from '../../../analysis/search/fixes/in-order.js';
 
 it('takes the same results for any number of workers and any order of completion', async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.scheduler(),
     fc.integer({ min: 1, max: 5 }),
     fc.nat(30),

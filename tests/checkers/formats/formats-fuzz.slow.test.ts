@@ -47,16 +47,16 @@ const event = fc.record<HistoryEvent>(
 const events = fc.array(event, { minLength: 1, maxLength: 5 });
 
 describe('round trips', () => {
-  test('JSON lines are lossless', () => {
-    fc.assert(
+  test('JSON lines are lossless', async () => {
+    await fc.assert(
       fc.property(events, (history) => {
         expect(readHistory(writeJsonl(history), { format: 'jsonl' }).history).toEqual(history);
       }),
       { seed: 1 },
     );
   });
-  test('EDN is lossless', () => {
-    fc.assert(
+  test('EDN is lossless', async () => {
+    await fc.assert(
       fc.property(events, (history) => {
         expect(readHistory(writeJepsen(history), { format: 'jepsen' }).history).toEqual(history);
       }),
@@ -101,11 +101,11 @@ const twoWays = fc.letrec<{ form: TwoWays }>((tie) => ({
   ),
 })).form;
 
-test('metadata and namespaced maps parse like the plain forms', () => {
+test('metadata and namespaced maps parse like the plain forms', async () => {
   const read = (value: string): Value | undefined =>
     readHistory(`{:type :invoke, :process 0, :f :write, :value ${value}}`).history[0]?.value;
   let different = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(twoWays, ({ plain, printed }) => {
       expect(read(printed)).toEqual(read(plain));
       if (plain !== printed) different++;
@@ -213,9 +213,9 @@ describe('damaged files', () => {
       return end === null ? text : text.slice(0, end % (text.length + 1));
     });
 
-  test('mutated and truncated', () => {
+  test('mutated and truncated', async () => {
     const seen = { read: 0, refused: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(mutated, fc.constantFrom('auto', 'auto', ...formats), (text, format) => {
         seen[survives(text, format)]++;
       }),
@@ -224,7 +224,7 @@ describe('damaged files', () => {
     expect(seen.read).toBeGreaterThan(200);
     expect(seen.refused).toBeGreaterThan(500);
   });
-  test('give the same result for any chunk size', () => {
+  test('give the same result for any chunk size', async () => {
     const outcome = (text: string | Iterable<string>): unknown => {
       try {
         const { history, format, lineOf } = readHistory(text);
@@ -236,7 +236,7 @@ describe('damaged files', () => {
       }
     };
     const seen = { read: 0, refused: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(mutated, fc.integer({ min: 1, max: 50 }), fc.boolean(), (lines, size, vector) => {
         const text = vector ? `[${lines}]` : lines;
         const pieces = Array.from({ length: Math.ceil(text.length / size) }, (_, i) =>
@@ -250,12 +250,12 @@ describe('damaged files', () => {
     );
     expect(Math.min(seen.read, seen.refused)).toBeGreaterThan(50);
   });
-  test('random text and bytes', () => {
+  test('random text and bytes', async () => {
     const bytes = fc.uint8Array({ maxLength: 200 }).map((array) => new TextDecoder().decode(array));
     const soup = fc
       .array(fc.constantFrom(...NASTY, '{:type :ok', ' ', '1'), { maxLength: 30 })
       .map((parts) => parts.join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(bytes, soup, fc.string({ unit: 'binary' })), fc.constantFrom(...formats), (text, format) => {
         survives(text, format);
       }),

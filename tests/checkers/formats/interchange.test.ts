@@ -84,9 +84,9 @@ describe("Jepsen's EDN", () => {
     ]);
     expect(readHistory(writeJepsen(history)).history).toEqual(history);
   });
-  test('any value can be written in place of a step', () => {
+  test('any value can be written in place of a step', async () => {
     const step = fc.oneof(fc.integer(), fc.string(), fc.array(fc.oneof(fc.string(), fc.integer()), { maxLength: 3 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step), (value) => {
         const event: HistoryEvent = { index: 0, time: 0, type: 'invoke', process: 0, f: 'txn', value: value as Value };
         expect(readHistory(writeJepsen([event])).history).toEqual([event]);
@@ -151,7 +151,7 @@ describe("Jepsen's EDN", () => {
     const text = '{:index 0, :time 0, :type :invoke, :process 0, :f :read, :value [7 nil]}\n';
     expect(writeJepsen(readHistory(`#jepsen.history.Op${text}`).history)).toBe(text);
   });
-  test('keys survive a round trip, as pairs or as a :key field', () => {
+  test('keys survive a round trip, as pairs or as a :key field', async () => {
     const value = fc.oneof(fc.integer(), fc.string(), fc.constant(null), fc.tuple(fc.integer(), fc.integer()));
     const operation = fc.record({
       type: fc.constantFrom('invoke', 'ok', 'info'),
@@ -161,7 +161,7 @@ describe("Jepsen's EDN", () => {
       value,
     });
     let inValues = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(operation, { minLength: 1 }), fc.option(fc.nat(30)), (operations, bare) => {
         const history = operations.map(({ key, ...rest }, at) => ({
           ...rest,

@@ -91,7 +91,7 @@ describe.each([
     return [result.verdict, history.map((event) => online.feed(event)).at(-1)!];
   }
 
-  it('accepts its own histories', () => {
+  it('accepts its own histories', async () => {
     const accepts = fc.property(recipePairs, schedules, ({ right }, moves) => {
       const machine = machineOf(right);
       const history = historyOf(machine, moves);
@@ -99,10 +99,10 @@ describe.each([
       const model = define(machine);
       expect(consistency(historyFor(model, history), model, { levels: ['sequential'] }).verdict).toBe('ok');
     });
-    fc.assert(accepts, { seed: 1, numRuns: 250 });
+    await fc.assert(accepts, { seed: 1, numRuns: 250 });
   });
 
-  it('agrees with a brute-force search if the node changes one request', () => {
+  it('agrees with a brute-force search if the node changes one request', async () => {
     const counts = { ok: 0, violation: 0 };
     const agrees = fc.property(recipePairs, schedules, ({ right, changed }, moves) => {
       const history = historyOf(machineOf(changed), moves);
@@ -110,7 +110,7 @@ describe.each([
       counts[verdict]++;
       expect(verdictsOf(machineOf(right), history)).toEqual([verdict, verdict]);
     });
-    fc.assert(agrees, { seed: 1, numRuns: 250 });
+    await fc.assert(agrees, { seed: 1, numRuns: 250 });
     expect(Math.min(counts.ok, counts.violation)).toBeGreaterThan(50);
   });
 });

@@ -67,14 +67,17 @@ function falseDeclaration(model: AnyModel, given: Operation, before: Value): str
 }
 
 describe("a model's declarations are true", () => {
-  test.each([register, casRegister, kv, kvText].map((model) => [model.name, model] as const))('%s', (_name, model) => {
-    fc.assert(
-      fc.property(operations(model), state, (given, before) => {
-        expect(falseDeclaration(model, given, before)).toBeUndefined();
-      }),
-      { seed: 1, numRuns: 3_000 },
-    );
-  });
+  test.each([register, casRegister, kv, kvText].map((model) => [model.name, model] as const))(
+    '%s',
+    async (_name, model) => {
+      await fc.assert(
+        fc.property(operations(model), state, (given, before) => {
+          expect(falseDeclaration(model, given, before)).toBeUndefined();
+        }),
+        { seed: 1, numRuns: 3_000 },
+      );
+    },
+  );
   test('a false declaration is detected', () => {
     const wrong = defineModel({
       ...casRegister,

@@ -121,7 +121,7 @@ describe('a state machine', () => {
     expect(linearizable(serial([0, 'get', null, reply]), own).verdict).toBe(verdict);
   });
 
-  it('agrees with the built-in queue on concurrent histories with unknown outcomes', () => {
+  it('agrees with the built-in queue on concurrent histories with unknown outcomes', async () => {
     const own = defineModel({
       init: () => [] as unknown[],
       requests: { enqueue: (items, { value }) => void items.push(value), dequeue: (items) => items.shift() },
@@ -146,7 +146,7 @@ describe('a state machine', () => {
       verdicts.add(verdict);
       expect(linearizable(history, own).verdict).toBe(verdict);
     });
-    fc.assert(agree, { seed: 1, numRuns: 500 });
+    await fc.assert(agree, { seed: 1, numRuns: 500 });
     expect(verdicts).toEqual(new Set(['ok', 'violation']));
   });
 });
@@ -173,9 +173,9 @@ describe('maps, sets and bytes', () => {
     ),
   );
 
-  it('are decoded from any JSON without an error', () => {
+  it('are decoded from any JSON without an error', async () => {
     const key = fc.constantFrom('#set', '#map', '#bytes', 'a');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.dictionary(key, fc.jsonValue(), { maxKeys: 2 }), (json) => void encodePlain(decodePlain(json))),
       { seed: 1, numRuns: 500 },
     );

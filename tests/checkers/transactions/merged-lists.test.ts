@@ -35,7 +35,7 @@ function isCausal(all: Transaction[]): boolean {
   );
 }
 
-it('decides causal consistency of diverging lists as its definition does', () => {
+it('decides causal consistency of diverging lists as its definition does', async () => {
   const read = fc.shuffledSubarray([1, 2, 3]).map((list) => r('x', list));
   const optional = (step: fc.Arbitrary<Step>) => fc.oneof({ arbitrary: fc.constant([]), weight: 5 }, fc.tuple(step));
   const writer = (item: number) =>
@@ -46,7 +46,7 @@ it('decides causal consistency of diverging lists as its definition does', () =>
   const reader = fc.tuple(read, other).map(([first, rest]) => [first, ...rest]);
   const parts = [writer(1), writer(2), writer(3), reader, reader].map((steps) => fc.tuple(fc.nat(5), steps));
   const merged = { ok: 0, violation: 0, undecided: 0 };
-  for (const all of fc.sample(fc.tuple(...parts), { seed: 1, numRuns: 600, unbiased: true })) {
+  for (const all of await fc.sample(fc.tuple(...parts), { seed: 1, numRuns: 600, plugins: [fc.unbiased()] })) {
     const { verdict, text } = checkTransactions(inTurn(...all), { consistency: 'causal' });
     expect(verdict, JSON.stringify(all)).toBe(isCausal(all) ? 'ok' : 'violation');
     if (text().includes('replicas merge')) merged[verdict]++;

@@ -23,8 +23,8 @@ describe('correct stores', () => {
     unanswered: fc.constantFrom(0, 1, 3),
     aborted: fc.constantFrom(0, 1),
   });
-  test.each(promises)('%s satisfies %s', (mode, level) => {
-    fc.assert(
+  test.each(promises)('%s satisfies %s', async (mode, level) => {
+    await fc.assert(
       fc.property(larger, (workload: Omit<Workload, 'mode'>) => {
         const history = simulate({ ...workload, mode });
         expect(transactions(history, { consistency: level }).verdict).toBe('ok');

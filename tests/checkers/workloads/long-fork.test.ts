@@ -40,7 +40,7 @@ test('finds a fork between overlapping groups', () => {
   ).toEqual(['long-fork: T0 saw the write of key "x" but not of key "y", and T2 saw the opposite']);
 });
 
-test('agrees with a comparison of all pairs, and names each fork only once', () => {
+test('agrees with a comparison of all pairs, and names each fork only once', async () => {
   const read = fc.dictionary(fc.constantFrom(...'abcdef'), fc.boolean(), { minKeys: 1, maxKeys: 5 });
   const verdicts = new Set<string>();
   const property = fc.property(fc.array(read, { minLength: 1, maxLength: 9 }), (reads) => {
@@ -51,7 +51,7 @@ test('agrees with a comparison of all pairs, and names each fork only once', () 
     for (const [a, b] of pairs) expect(isFork(reads[a], reads[b])).toBe(true);
     expect(new Set(pairs.map(String)).size).toBe(pairs.length);
   });
-  fc.assert(property, { seed: 1, numRuns: 1_000 * SOAK });
+  await fc.assert(property, { seed: 1, numRuns: 1_000 * SOAK });
   expect(verdicts.size).toBe(3);
 });
 

@@ -243,7 +243,7 @@ function plant(
   faults[kind]!();
 }
 
-test('agrees with the definition on random histories, and errs only by trusting updates that timed out', () => {
+test('agrees with the definition on random histories, and errs only by trusting updates that timed out', async () => {
   let violations = 0;
   const agrees = fc.property(fc.array(request, { minLength: 3, maxLength: 7 }), fault, (requests, planted) => {
     const calls = served(requests);
@@ -254,6 +254,6 @@ test('agrees with the definition on random histories, and errs only by trusting 
     if (isViolation || calls.every(({ result }) => result !== undefined))
       expect(isExplicable(calls, calls.length + 1)).toBe(!isViolation);
   });
-  fc.assert(agrees, { seed: 1, numRuns: 1_000 * Number(process.env['SOAK'] ?? 1) });
+  await fc.assert(agrees, { seed: 1, numRuns: 1_000 * Number(process.env['SOAK'] ?? 1) });
   expect(violations).toBeGreaterThan(150);
 });

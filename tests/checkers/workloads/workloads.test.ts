@@ -298,7 +298,7 @@ test('operations of another workload are rejected, and the error gives their pos
   for (const { name, judge } of workloads) expect(() => judge(other), name).toThrow(HistoryError);
 });
 
-test('arbitrary values give a verdict or a HistoryError', () => {
+test('arbitrary values give a verdict or a HistoryError', async () => {
   const names = ['read', 'add', 'transfer', 'txn', 'send', 'poll', 'assign', 'enqueue', 'dequeue', 'drain'];
   const atom = fc.constantFrom<Value>(null, 0, 1, -1, 0.5, 'send', 'poll', 'x', 'w', 'r', true, 2n ** 70n);
   const value = fc.letrec<{ value: Value }>((tie) => ({
@@ -313,7 +313,7 @@ test('arbitrary values give a verdict or a HistoryError', () => {
     minLength: 1,
     maxLength: 5,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(operations, fc.constantFrom(...workloads), (all, workload) => {
       try {
         expect(['ok', 'violation', 'undecided']).toContain(workload.judge(inTurn(...all)).verdict);

@@ -41,7 +41,7 @@ const rough: Partial<SimulationConfig> = {
 };
 
 describe('histories', () => {
-  it('are well formed under any faults', () => {
+  it('are well formed under any faults', async () => {
     const clients: fc.Arbitrary<ClientsConfig> = fc.record({
       count: fc.integer({ min: 1, max: 4 }),
       operations: fc.constant([
@@ -68,7 +68,7 @@ describe('histories', () => {
       }),
       { maxLength: 12 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(clients, rate, script, fc.string(), (config, perSecond, scripted, seed) => {
         const open = perSecond === undefined ? {} : { rate: perSecond };
         const { trace: _, ...settings } = quiet({ protocol: register, ...rough });

@@ -22,7 +22,7 @@ describe('a latency histogram', () => {
     return Math.floor(value);
   });
 
-  it('reports percentiles within its stated precision', () => {
+  it('reports percentiles within its stated precision', async () => {
     const property = fc.property(fc.array(latency, { minLength: 1 }), (latencies) => {
       const sorted = latencies.toSorted((a, b) => a - b);
       histogramOf(latencies)
@@ -32,16 +32,16 @@ describe('a latency histogram', () => {
           expect(Math.abs(told! - exact)).toBeLessThanOrEqual(exact / 256);
         });
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 
-  it('gives the same result when merged from two parts', () => {
+  it('gives the same result when merged from two parts', async () => {
     const property = fc.property(fc.array(latency), fc.array(latency), (a, b) => {
       const both = histogramOf(a);
       both.addAll(histogramOf(b));
       expect(both.quantiles(SHARES)).toEqual(histogramOf([...a, ...b]).quantiles(SHARES));
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 });
 

@@ -17,7 +17,7 @@ const operations = [{ request: 'load' }];
 const network = { latency: { constant: ms(20) } };
 const scripted = (at: number, id: number, more = {}) => ({ at, client: 'c1', request: 'write', args: { id, ...more } });
 
-it('every scripted operation is sent once and in order, or reported', () => {
+it('every scripted operation is sent once and in order, or reported', async () => {
   const workloads = fc.constantFrom(
     { operations: [] },
     { operations },
@@ -42,7 +42,7 @@ it('every scripted operation is sent once and in order, or reported', () => {
     const reported = (result.unsentOperations ?? []).map(({ args }) => args.id);
     expect([...received, ...reported]).toEqual(script.map((_, id) => id));
   };
-  fc.assert(fc.property(workloads, entries, isAccountedFor), { seed: 1, numRuns: 100 });
+  await fc.assert(fc.property(workloads, entries, isAccountedFor), { seed: 1, numRuns: 100 });
 });
 
 it('a scripted operation does not wait for an open loop, but for its own predecessor', () => {

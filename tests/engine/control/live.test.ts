@@ -274,9 +274,9 @@ describe('recorded interventions', () => {
 
   const moves = fc.array(fc.tuple(fc.boolean(), fc.nat(999), fc.nat(10_000)), { minLength: 1, maxLength: 5 });
 
-  it('reproduce the run and leave the first branch unchanged', () => {
+  it('reproduce the run and leave the first branch unchanged', async () => {
     const usual = new Simulation(busy).run();
-    fc.assert(
+    await fc.assert(
       fc.property(moves, (list) => {
         const simulation = live(busy);
         simulation.run();

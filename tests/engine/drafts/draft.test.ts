@@ -26,8 +26,8 @@ describe('a draft', () => {
     expect(list.includes('b')).toBe(true);
   });
 
-  it('behaves like plain data and leaves the original unchanged', () => {
-    fc.assert(
+  it('behaves like plain data and leaves the original unchanged', async () => {
+    await fc.assert(
       fc.property(randomState, randomProgram, (before, program) => {
         const clone = structuredClone(before);
         const was = text(before);
@@ -41,10 +41,10 @@ describe('a draft', () => {
     );
   });
 
-  it('shares the same objects with the previous state as immer does', () => {
+  it('shares the same objects with the previous state as immer does', async () => {
     enableMapSet();
     const immer = new Immer({ autoFreeze: false });
-    fc.assert(
+    await fc.assert(
       fc.property(randomState, randomProgram, (before, program) => {
         const ours = createDraft(before);
         const theirs = immer.createDraft(before);

@@ -149,8 +149,8 @@ describe('the two execution modes', () => {
   it.each([
     ['without disks', {}],
     ['with disks', { disk: { syncLatency: { constant: ms(2) } }, faults: [{ do: 'restart', whom: 'n1', at: ms(4) }] }],
-  ] as [string, Partial<SimulationConfig>][])('have the same effect on any state, %s', (_, more) => {
-    fc.assert(
+  ] as [string, Partial<SimulationConfig>][])('have the same effect on any state, %s', async (_, more) => {
+    await fc.assert(
       fc.property(fc.array(fc.array(op, { maxLength: 6 }), { maxLength: 6 }), (turns) => {
         const config = quiet({ protocol: program(turns), nodes: 2, until: ms(30), ...more });
         assertSameAtBothSpeeds(config, ['1']);

@@ -162,7 +162,7 @@ describe('a survivable plan', () => {
     expect(faultEvents(faults, 3, { ...config, disk: { syncLatency: { constant: ms(1) } } }).at(-1)).toMatch(/^begin/);
   });
 
-  it('keeps a healthy majority at all times, for any plan', () => {
+  it('keeps a healthy majority at all times, for any plan', async () => {
     const name = (nodes: number) => fc.integer({ min: 1, max: nodes }).map((n) => `n${n}`);
     const some = (nodes: number) =>
       fc.oneof(name(nodes), fc.array(name(nodes), { minLength: 1, maxLength: 3 }), fc.constant({ random: 2 }));
@@ -210,7 +210,7 @@ describe('a survivable plan', () => {
       .chain((nodes) => fc.record({ nodes: fc.constant(nodes), faults: plan(nodes), seed: fc.string() }));
     let skipped = 0;
     let taken = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(systems, ({ nodes, faults, seed }) => {
         const { worst, result } = watched({ ...base(nodes), faults, seed });
         expect(worst).toBeGreaterThan(nodes / 2);

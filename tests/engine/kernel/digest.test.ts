@@ -48,8 +48,8 @@ function canonical(value: Plain): string {
 }
 
 describe('the digest of a value', () => {
-  it('differs if and only if the values differ', () => {
-    fc.assert(
+  it('differs if and only if the values differ', async () => {
+    await fc.assert(
       fc.property(plain, plain, (one, other) => {
         expect(hashed(one) === hashed(other)).toBe(canonical(one) === canonical(other));
       }),
@@ -93,8 +93,8 @@ describe('the digest of a value', () => {
 });
 
 describe('a copy', () => {
-  it('is equal, shares nothing, and has the same byte count with or without hashing', () => {
-    fc.assert(
+  it('is equal, shares nothing, and has the same byte count with or without hashing', async () => {
+    await fc.assert(
       fc.property(plain, (value) => {
         const walker = new ContentWalker(new Digest());
         const copier = new ContentCopier();

@@ -88,23 +88,23 @@ const delaysOf: Readonly<Record<string, fc.Arbitrary<number>>> = {
 
 describe('EventQueue', () => {
   for (const [name, delay] of Object.entries(delaysOf)) {
-    it(`matches a stable sorted array: ${name}`, () => {
+    it(`matches a stable sorted array: ${name}`, async () => {
       const step = fc.record({
         push: fc.array(delay, { maxLength: 120, size: 'max' }),
         pop: fc.integer({ min: 0, max: 110 }),
         peek: fc.boolean(),
       });
-      fc.assert(fc.property(fc.array(step, { maxLength: 12, size: 'max' }), compare), { numRuns: 60, seed: 7 });
+      await fc.assert(fc.property(fc.array(step, { maxLength: 12, size: 'max' }), compare), { numRuns: 60, seed: 7 });
     });
   }
 
-  it('matches a stable sorted array: single pushes and pops', () => {
+  it('matches a stable sorted array: single pushes and pops', async () => {
     const step = fc.record({
       push: fc.array(delaysOf['every magnitude']!, { maxLength: 2 }),
       pop: fc.integer({ min: 0, max: 2 }),
       peek: fc.boolean(),
     });
-    fc.assert(fc.property(fc.array(step, { maxLength: 300, size: 'max' }), compare), { numRuns: 100, seed: 7 });
+    await fc.assert(fc.property(fc.array(step, { maxLength: 300, size: 'max' }), compare), { numRuns: 100, seed: 7 });
   });
 
   it('can repeatedly be filled beyond the near tier and drained', () => {

@@ -63,7 +63,7 @@ describe('Quorum Overlap', () => {
     expect(broken).toEqual(expected);
   });
 
-  it('agrees with a comparison of all pairs of quorums', () => {
+  it('agrees with a comparison of all pairs of quorums', async () => {
     const subsets = NODES.reduce((all, node) => all.flatMap((subset) => [subset, [...subset, node]]), [[]]);
     const hasMajority = (subset, voters) => subset.filter((node) => voters.includes(node)).length > voters.length / 2;
     const quorumsOf = ({ voters, oldVoters }) =>
@@ -74,6 +74,6 @@ describe('Quorum Overlap', () => {
       const expected = quorumsOf(a).some((left) => quorumsOf(b).some((right) => !left.some((n) => right.includes(n))));
       expect(haveDisjointQuorums(a, b)).toBe(expected);
     });
-    fc.assert(agrees, { seed: 1, numRuns: 500 });
+    await fc.assert(agrees, { seed: 1, numRuns: 500 });
   });
 });

@@ -49,7 +49,7 @@ const limits = fc.record({
 });
 
 describe.each(['datagram', 'connection'])('with the transport %s', (transport) => {
-  it('a link carries its present bandwidth, under any three limits', () => {
+  it('a link carries its present bandwidth, under any three limits', async () => {
     const plans = fc.array(limits, { maxLength: 3 }).map((faults) => faults.toSorted((a, b) => a.at - b.at));
     const carriesIt = (bandwidth, faults): void => {
       const arrivals = arrivalsIn({ network: { transport, bandwidth }, faults });
@@ -58,7 +58,7 @@ describe.each(['datagram', 'connection'])('with the transport %s', (transport) =
       const delays = departures(bandwidth, faults).map((time, i) => arrivals[i].time - time);
       expect(delays.filter((delay) => delay < ms(0.5) || delay > ms(2.5))).toEqual([]);
     };
-    fc.assert(fc.property(bandwidths, plans, carriesIt), { seed: 1, numRuns: 150 });
+    await fc.assert(fc.property(bandwidths, plans, carriesIt), { seed: 1, numRuns: 150 });
   });
 
   it('held messages use the bandwidth when they are released, and not before', () => {

@@ -255,7 +255,7 @@ describe('a connection', () => {
     });
   });
 
-  it('always delivers a prefix, then a reset, then a prefix of the later messages', () => {
+  it('always delivers a prefix, then a reset, then a prefix of the later messages', async () => {
     const time = fc.nat(80).map((t) => t * 997);
     const fault: fc.Arbitrary<Fault> = fc.oneof(
       fc.record({ do: fc.constant('partition' as const), shape: fc.constant({ isolate: 'n1' }), at: time, for: time }),
@@ -264,7 +264,7 @@ describe('a connection', () => {
       fc.record({ do: fc.constant('restart' as const), whom: fc.constantFrom('n1', 'n2'), at: time }),
       fc.record({ do: fc.constant('link' as const), rule: fc.constant({ hold: true }), at: time, for: time }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fault, { maxLength: 5 }), fc.string(), (faults, seed) => {
         const network = { latency: { uniform: [0, ms(8)] as const }, loss: 0.3, retransmit: 500 };
         const result = chat({ faults, seed, network, nodes: 3 });

@@ -60,9 +60,9 @@ it('a fork reseeds links that are stored only as generator indices', () => {
   expect(forked.digest).not.toBe(new Simulation(config).run().digest);
 });
 
-it('LinkNumbers returns the number stored for each link', () => {
+it('LinkNumbers returns the number stored for each link', async () => {
   const endpoint = fc.oneof(fc.nat(20), fc.nat(1_000_000));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(endpoint, endpoint, fc.nat()), { maxLength: 300 }), (links) => {
       const numbers = new LinkNumbers();
       const expected = new Map<string, number>();

@@ -58,7 +58,7 @@ describe('clocks', () => {
     expect(ticks(seconds(1), { ...perNode(-500_000), until: seconds(4) })).toEqual([seconds(2), seconds(4)]);
   });
 
-  it('drift: a timer never fires early on the clock that set it', () => {
+  it('drift: a timer never fires early on the clock that set it', async () => {
     const protocol = probe({
       volatile: () => ({ due: 0 }),
       onStart: (node) => node.setTimer('tick', 1),
@@ -72,7 +72,7 @@ describe('clocks', () => {
         },
       },
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: -900_000, max: 900_000 }), (driftPpm) => {
         const clocks = { perNode: { n1: { driftPpm } } };
         const result = run({ protocol, nodes: 1, seed: `${driftPpm}`, until: ms(500), clocks, trace: 'events' });

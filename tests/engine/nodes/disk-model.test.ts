@@ -6,12 +6,12 @@ import { Disk } from '../../../engine/nodes/disk.js';
 describe('Disk, against a model', () => {
   type Op = 'write' | 'begin' | 'end' | 'lie' | 'crash';
 
-  it('keeps a prefix of the writes that includes every write that was really synced', () => {
+  it('keeps a prefix of the writes that includes every write that was really synced', async () => {
     const op: fc.Arbitrary<Op> = fc.constantFrom('write', 'write', 'write', 'begin', 'end', 'lie', 'crash');
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(op, { maxLength: 60 }),
-        fc.infiniteStream(fc.double({ min: 0, max: 0.999, noNaN: true })),
+        fc.iterator(fc.double({ min: 0, max: 0.999, noNaN: true }), { minLength: Infinity }),
         (ops, chance) => {
           const draw = (): number => chance.next().value as number;
           const disk = new Disk(state([]));

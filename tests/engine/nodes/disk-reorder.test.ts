@@ -55,7 +55,7 @@ describe('Disk with reorder, against a queue of changes', () => {
     });
   }
 
-  it('has exactly the outcomes of all orders that keep the order within each field', () => {
+  it('has exactly the outcomes of all orders that keep the order within each field', async () => {
     const step = fc.uniqueArray(fc.record({ field: fc.constantFrom(...FIELDS), deletes: fc.boolean() }), {
       selector: ({ field }) => field,
       maxLength: 2,
@@ -77,7 +77,7 @@ describe('Disk with reorder, against a queue of changes', () => {
       const unsynced = changes.filter((change) => change.step >= synced);
       expect(new Set(realOutcomes(states.slice(1), synced))).toEqual(new Set(naiveOutcomes(states[synced]!, unsynced)));
     });
-    fc.assert(law, { seed: 1, numRuns: 100 });
+    await fc.assert(law, { seed: 1, numRuns: 100 });
   });
 });
 

@@ -161,7 +161,7 @@ describe('the incremental check', () => {
   it.each([
     ['by default', {}, FAULTS, 0],
     ['with whileDown and damaged disks', { whileDown: true }, [...FAULTS, ...DAMAGE], 0.5],
-  ])('knows as much as a look at every node after every event, %s', (_, declared, kinds, torn) => {
+  ])('knows as much as a look at every node after every event, %s', async (_, declared, kinds, torn) => {
     const agrees = (faults: Fault[], drivesDisk: boolean, latencyMs: number, seed: number, standby: string[]): void => {
       let world!: World;
       const remember = (states, node, given): void => void ((world = given), states.set(node.id, stateOf(node)));
@@ -175,6 +175,6 @@ describe('the incremental check', () => {
       }
     };
     const property = fc.property(plans(kinds), fc.boolean(), fc.nat(5), fc.nat(), fc.subarray(['n3']), agrees);
-    fc.assert(property, { seed: 1, numRuns: 150 });
+    await fc.assert(property, { seed: 1, numRuns: 150 });
   });
 });

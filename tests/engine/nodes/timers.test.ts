@@ -237,7 +237,7 @@ describe('timers', () => {
     expect(timers.slots).toBeLessThan(16);
   });
 
-  it('match a naive model', () => {
+  it('match a naive model', async () => {
     type Step = {
       op: 'set' | 'cancel';
       name: 'a' | 'b';
@@ -254,7 +254,7 @@ describe('timers', () => {
       payload: fc.option(fc.nat(9), { nil: undefined }),
     });
     const turns = fc.array(fc.array(step, { maxLength: 4 }), { maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(turns, (steps) => {
         const apply = (node: ProbeNode, { op, name, key, after, payload }: Step): void => {
           if (op === 'set') node.setTimer(name, ms(after), payload, key);

@@ -15,11 +15,11 @@ test.each([
   expect(differenceOf(first, second).map((part) => part && partInWords(part))).toEqual(parts);
 });
 
-test('any two documents have a difference with a part, unless they are equal', () => {
+test('any two documents have a difference with a part, unless they are equal', async () => {
   const document = fc.json({ maxDepth: 3 }).map((text) => JSON.parse(text));
   const similar = fc.array(fc.oneof(fc.nat(2), fc.array(fc.nat(1), { maxLength: 2 })), { maxLength: 4 });
   const pair = fc.oneof(fc.tuple(document, document), fc.tuple(similar, similar));
-  fc.assert(
+  await fc.assert(
     fc.property(pair, ([first, second]) => {
       const parts = differenceOf(first, second)?.filter((part) => part !== undefined) ?? [];
       expect(parts.length === 0).toBe(JSON.stringify(first) === JSON.stringify(second));

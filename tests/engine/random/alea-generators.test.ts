@@ -3,8 +3,8 @@ import alea from 'seedrandom/lib/alea.js';
 import { expect, it } from 'vitest';
 import { AleaGenerators, firstNumbers } from '../../../engine/random/alea-generators.js';
 
-it('matches seedrandom for any seed and any interleaving of draws', () => {
-  fc.assert(
+it('matches seedrandom for any seed and any interleaving of draws', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.string(), { minLength: 1, maxLength: 40 }),
       fc.array(fc.nat(), { maxLength: 200 }),
@@ -22,8 +22,8 @@ it('matches seedrandom for any seed and any interleaving of draws', () => {
   );
 });
 
-it('computes the first number of any seed without a generator', () => {
-  fc.assert(
+it('computes the first number of any seed without a generator', async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.string(), (prefix, rest) => {
       expect(firstNumbers(prefix)(rest)).toBe(alea(prefix + rest)());
     }),

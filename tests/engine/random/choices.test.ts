@@ -11,9 +11,9 @@ const draws = (choices: Choices, label: string, scope: string, count: number): n
 };
 
 describe('streams', () => {
-  it('never collide, however a string is split into seed, label and scope', () => {
+  it('never collide, however a string is split into seed, label and scope', async () => {
     const text = fc.string({ maxLength: 6, unit: fc.constantFrom('a', 'b', '1', ':', ' ', '#') });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.tuple(text, text, text), fc.tuple(text, text, text), (one, other) => {
         fc.pre(JSON.stringify(one) !== JSON.stringify(other));
         const [left, right] = [one, other].map(([seed, label, scope]) => draws(new Choices(seed), label, scope, 4));

@@ -222,8 +222,8 @@ describe('compileDistribution', () => {
     }
   });
 
-  it('returns integers in [0, DURATION_MAX] that are monotonic in u, except for mixtures', () => {
-    fc.assert(
+  it('returns integers in [0, DURATION_MAX] that are monotonic in u, except for mixtures', async () => {
+    await fc.assert(
       fc.property(anyDistribution, anyU, anyU, (d, a, b) => {
         const sampler = compileDistribution(d);
         const low = sampler.sample(Math.min(a, b));
@@ -238,8 +238,8 @@ describe('compileDistribution', () => {
     );
   });
 
-  it('is constant if and only if every u gives the same value', () => {
-    fc.assert(
+  it('is constant if and only if every u gives the same value', async () => {
+    await fc.assert(
       fc.property(anyDistribution, anyU, (d, u) => {
         const sampler = compileDistribution(d);
         return !sampler.constant || (sampler.sample(u) === sampler.sample(0) && sampler.mean === sampler.sample(0));

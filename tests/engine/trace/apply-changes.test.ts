@@ -41,11 +41,11 @@ it('does not modify or freeze its arguments, even when a change edits a value th
   expect([before, before.volatile, durable, durable.log, after].some(Object.isFrozen)).toBe(false);
 });
 
-it('gives the same state for a batch as for one change at a time', () => {
+it('gives the same state for a batch as for one change at a time', async () => {
   const path = fc.array(fc.constantFrom('a', 'b'), { maxLength: 3 });
   const to = fc.constantFrom(1, { a: { b: 2 } }, new Map([['b', { a: 3 }]]));
   const change = fc.record({ path, to }, { requiredKeys: ['path'] });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change), (changes) => {
       const start = { a: { a: {} } };
       expect(applyChanges(start, changes)).toEqual(changes.reduce((state, one) => applyChanges(state, [one]), start));

@@ -32,8 +32,8 @@ function walkerOnTape(): { readonly walker: ContentWalker; readonly tape: Conten
 }
 
 describe('ContentTape', () => {
-  it('reads back every value that was written while copying', () => {
-    fc.assert(
+  it('reads back every value that was written while copying', async () => {
+    await fc.assert(
       fc.property(fc.array(content, { maxLength: 30 }), (contents) => {
         const { walker, tape } = walkerOnTape();
         const places = contents.map((each) => {

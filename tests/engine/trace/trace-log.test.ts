@@ -29,7 +29,7 @@ const stormy: SimulationConfig = {
 };
 
 describe('the compact storage of a trace', () => {
-  it('returns the stored values', () => {
+  it('returns the stored values', async () => {
     const optional = (names: readonly string[]) => fc.option(fc.constantFrom(...names), { nil: undefined });
     const event = fc.record({
       time: fc.integer({ min: 0, max: 1e12 }),
@@ -43,7 +43,7 @@ describe('the compact storage of a trace', () => {
       why: optional(['lost', 'cut']),
       place: fc.constantFrom(undefined, 'sending' as const, 'delivery' as const),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 30 }), fc.nat(2_000), (events, padding) => {
         const interner = new Interner();
         const ends = ['n1', 'n2', 'c1'];
@@ -199,9 +199,9 @@ describe('state changes', () => {
     ),
   })).value;
 
-  it('turn the old state into the new one', () => {
+  it('turn the old state into the new one', async () => {
     const state = fc.dictionary(fc.constantFrom('x', 'y', 'z'), plain, { maxKeys: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(state, state, (before, after) => {
         const changed = applyChanges(before, changesBetween(before, after));
         if (!plainEquals(changed, after)) throw new Error('the changes do not lead from one to the other');

@@ -46,25 +46,25 @@ function lostKinds(strategy, before, after) {
 }
 
 describe('renaming the nodes', () => {
-  it('renames the description', () => {
+  it('renames the description', async () => {
     const described = (setup, naming) => anonymous(descriptionOf(scenarioOf(setup, { naming })), naming);
-    holds(300, setups, namings, (setup, naming) => {
+    await holds(300, setups, namings, (setup, naming) => {
       expect(described(setup, naming)).toEqual(described(setup, NAMINGS[0]));
     });
   });
 
   const otherNamings = fc.constantFrom(...NAMINGS.slice(1));
 
-  it.each(STRATEGIES.filter(([, { plan }]) => plan))('renames the plans of %s', (_, strategy) => {
+  it.each(STRATEGIES.filter(([, { plan }]) => plan))('renames the plans of %s', async (_, strategy) => {
     const planned = (setup, naming) => anonymous(plansOf(scenarioOf(setup, { naming }), strategy, 30), naming);
-    holds(30, setups, otherNamings, (setup, naming) => {
+    await holds(30, setups, otherNamings, (setup, naming) => {
       expect(planned(setup, naming)).toEqual(planned(setup, NAMINGS[0]));
     });
   });
 
   // Names seed the random choices of a profiling run, so these strategies can give a seed another of their plans.
-  it.each(STRATEGIES.filter(([, { plan }]) => !plan))('leaves the same faults possible in %s', (_, strategy) => {
-    holds(10, setups, otherNamings, (setup, naming) => {
+  it.each(STRATEGIES.filter(([, { plan }]) => !plan))('leaves the same faults possible in %s', async (_, strategy) => {
+    await holds(10, setups, otherNamings, (setup, naming) => {
       const counted = scenarioOf(setup);
       const renamed = scenarioOf(setup, { naming });
       expect([...lostKinds(strategy, counted, renamed), ...lostKinds(strategy, renamed, counted)]).toEqual([]);
@@ -72,8 +72,8 @@ describe('renaming the nodes', () => {
   });
 });
 
-it('equivalent ways to write a fault and its repair give the same description', () => {
-  holds(500, setups, spellings, (setup, spelling) => {
+it('equivalent ways to write a fault and its repair give the same description', async () => {
+  await holds(500, setups, spellings, (setup, spelling) => {
     expect(descriptionOf(scenarioOf(setup, { spelling }))).toEqual(descriptionOf(scenarioOf(setup)));
   });
 });
@@ -98,9 +98,9 @@ describe('a harmless addition', () => {
     return gaps.includes('other loads') || (kind === 'longer run' && gaps.includes('longer outages'));
   }
 
-  it.each(STRATEGIES)('removes no kind of fault or load from %s, or the short report says so', (_, strategy) => {
+  it.each(STRATEGIES)('removes no kind of fault or load from %s, or the short report says so', async (_, strategy) => {
     const plain = setups.map((setup) => ({ ...setup, outages: [] }));
-    holds(12, plain, additions, (setup, extra) => {
+    await holds(12, plain, additions, (setup, extra) => {
       const scenario = scenarioOf(setup, { extra });
       const lost = lostKinds(strategy, scenarioOf(setup), scenario).filter((kind) => !NO_FAULTS.includes(kind));
       expect(lost.filter((kind) => !isReported(kind, shownGaps(scenario), strategy))).toEqual([]);
@@ -135,19 +135,19 @@ describe('in every milder plan', () => {
       expect(timeline(execute(milder({ scenario, plan, run }))), name).toEqual(timeline(run));
   }
 
-  it('of a single added crash, each written fault begins and ends as it did before', () => {
+  it('of a single added crash, each written fault begins and ends as it did before', async () => {
     const added = { faults: [{ do: 'crash', whom: { random: 1 }, at: 1, for: 1 }] };
     const withFaults = setups.filter(({ outages }) => outages.length > 0);
-    holds(60, withFaults, spellings, (setup, spelling) => {
+    await holds(60, withFaults, spellings, (setup, spelling) => {
       const scenario = scenarioOf(setup, { spelling });
       const plan = withLongRun(scenario, { added, drawn: ['crash'], families: ['crash'] });
       expectSamePeriods(scenario, plan, (one) => runScenario(scenario, { ...one.added, seed: '1', warnings: false }));
     });
   });
 
-  it.each(STRATEGIES)('of %s, each written fault begins and ends as it did before', (_, strategy) => {
+  it.each(STRATEGIES)('of %s, each written fault begins and ends as it did before', async (_, strategy) => {
     const withFaults = setups.filter(({ outages }) => outages.length > 0);
-    holds(8, withFaults, spellings, fc.nat(5), (setup, spelling, seed) => {
+    await holds(8, withFaults, spellings, fc.nat(5), (setup, spelling, seed) => {
       const scenario = scenarioOf(setup, { spelling });
       const drawn = plansOf(scenario, strategy, seed + 1).at(-1) ?? { added: {}, drawn: [], families: [] };
       const plan = withLongRun(scenario, drawn);

@@ -48,7 +48,7 @@ describe('a history as the nodes saw it', () => {
     expect(recording.served()).toEqual(['1 invoke null', '1 ok 7', '2 invoke null', '2 ok 8']);
   });
 
-  it("is linearizable only if the clients' history is, whatever the nodes reply", () => {
+  it("is linearizable only if the clients' history is, whatever the nodes reply", async () => {
     const step = fc.record({ slot: fc.nat(2), value: fc.integer({ min: 1, max: 2 }), luck: fc.nat(5) });
     const verdicts = new Set<string>();
     const isSound = fc.property(fc.array(step, { maxLength: 24, size: 'max' }), (steps) => {
@@ -73,7 +73,7 @@ describe('a history as the nodes saw it', () => {
       verdicts.add(`${served} ${seen}`);
       expect(served === 'ok' && seen !== 'ok').toBe(false);
     });
-    fc.assert(isSound, { seed: 1, numRuns: 500 });
+    await fc.assert(isSound, { seed: 1, numRuns: 500 });
     expect(verdicts).toEqual(new Set(['ok ok', 'violation ok', 'violation violation']));
   });
 });

@@ -90,7 +90,7 @@ describe.each(Object.entries(WAYS))('a service that forwards %s', (_, way) => {
   });
 });
 
-it('a proposed order never changes a verdict', () => {
+it('a proposed order never changes a verdict', async () => {
   const verdicts = new Set<string>();
   const holds = fc.property(fc.nat(500), fc.boolean(), fc.array(fc.nat(50)), (seed, isBroken, ids) => {
     const run = runScenario(scenarioOf(WAYS['straight to the primary'], isBroken, '120ms'), { seed: String(seed) });
@@ -101,6 +101,6 @@ it('a proposed order never changes a verdict', () => {
     expect(run.verdict === 'violation').toBe(verdict === 'violation');
     verdicts.add(verdict);
   });
-  fc.assert(holds, { seed: 1, numRuns: 100 });
+  await fc.assert(holds, { seed: 1, numRuns: 100 });
   expect(verdicts).toEqual(new Set(['ok', 'violation']));
 });

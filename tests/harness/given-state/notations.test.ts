@@ -174,7 +174,7 @@ describe.each(PROTOCOLS)('the notation of %s', (protocol) => {
     expect(runs[0]!.result.digest).toBe(runs[1]!.result.digest);
   });
 
-  it('refuses any line with its number, or runs it without a later violation', () => {
+  it('refuses any line with its number, or runs it without a later violation', async () => {
     const words = [
       ...example.split(/(?=\W)|(?<=\W)/).filter((word) => word !== '\n'),
       '0',
@@ -201,7 +201,7 @@ describe.each(PROTOCOLS)('the notation of %s', (protocol) => {
         expect(error.message).toMatch(/line \d.*(expected|unknown)/);
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 120 });
+    await fc.assert(property, { seed: 1, numRuns: 120 });
   });
 });
 
@@ -225,7 +225,7 @@ it.each(['raft', 'paxos', 'zab'])('calls no state impossible that a run of %s ha
   }
 });
 
-it('calls a state of three Paxos acceptors possible if some history leads to it, and hardly ever otherwise', () => {
+it('calls a state of three Paxos acceptors possible if some history leads to it, and hardly ever otherwise', async () => {
   const MAJORITIES = [
     [0, 1],
     [0, 2],
@@ -249,7 +249,7 @@ it('calls a state of three Paxos acceptors possible if some history leads to it,
   }
   const known = new Set(reachable.map((votes) => JSON.stringify(votes)));
   const vote = fc.option(fc.record({ ballot: fc.integer({ min: 1, max: 4 }), value: fc.constantFrom(...VALUES) }));
-  const outcomes = fc.sample(fc.tuple(vote, vote, vote), { seed: 1, numRuns: 500 }).map((votes) => {
+  const outcomes = (await fc.sample(fc.tuple(vote, vote, vote), { seed: 1, numRuns: 500 })).map((votes) => {
     const state = votes.map((one, i) => `A${i}: ${one ? `accepted ${one.value} in ${one.ballot}` : '-'}`).join('\n');
     return {
       state,
@@ -271,7 +271,7 @@ it('lets a Paxos ballot rely on a vote that has since been replaced', () => {
   ]);
 });
 
-it('lets Raft recover from every state of three logs that it calls possible', () => {
+it('lets Raft recover from every state of three logs that it calls possible', async () => {
   const log = fc
     .array(fc.integer({ min: 1, max: 3 }), { maxLength: 3 })
     .map((terms) => terms.toSorted((a, b) => a - b).join(' '));
@@ -282,5 +282,5 @@ it('lets Raft recover from every state of three logs that it calls possible', ()
     const { violations } = runGiven('raft', texts.map((text, i) => `S${i}: ${text}`).join('\n'), { until: '900ms' });
     expect(violations.filter(({ time }) => time !== 0)).toEqual([]);
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import seedrandom from 'seedrandom';
 import { describe, expect, it } from 'vitest';
 import type { Scenario } from '../../../harness/index.js';
 import { withGivenState } from '../../../harness/schema/state/expand-state.js';
@@ -58,7 +58,8 @@ function expectPossible(protocol: string, states: readonly Lines[]): void {
 }
 
 function sampleOf<T>(items: readonly T[], count: number): T[] {
-  return fc.sample(fc.nat(items.length - 1), { seed: 1, numRuns: count, unbiased: true }).map((i) => items[i]!);
+  const random = seedrandom('1');
+  return Array.from({ length: count }, () => items[Math.floor(random() * items.length)]!);
 }
 
 /** Writes each node's required clause, and a random part of its other clauses. */

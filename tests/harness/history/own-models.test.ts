@@ -25,7 +25,7 @@ function scenarioOf(handlers: object, operations: object[], check: object, field
 const linearizableFor = (model: unknown): object => ({ consistency: 'linearizable', model });
 const take = (node, { ref }): void => node.reply(ref, ++node.durable.last);
 
-it('a node that runs a generated machine passes against that machine', () => {
+it('a node that runs a generated machine passes against that machine', async () => {
   const passes = fc.property(recipePairs, fc.boolean(), ({ right }, online) => {
     const machine = machineOf(right);
     // The node keeps only a log, so that the engine never copies the machine's state.
@@ -41,7 +41,7 @@ it('a node that runs a generated machine passes against that machine', () => {
     const scenario = scenarioOf(handlers, operations, linearizableFor(defineModel(machine)));
     expect(runScenario(scenario, { seed: '1', online, corruptions: false }).judgement?.verdict).toBe('ok');
   });
-  fc.assert(passes, { seed: 1, numRuns: 40 });
+  await fc.assert(passes, { seed: 1, numRuns: 40 });
 });
 
 describe('in a run without faults, a state that grows is', () => {

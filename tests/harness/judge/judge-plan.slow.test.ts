@@ -160,7 +160,7 @@ describe('all commands agree', () => {
   const seeds = fc.integer({ min: 1, max: 200 }).map(String);
   const bugs = fc.constantFrom(undefined, undefined, 'wedged');
 
-  it('about a plan, whichever strategy proposes it', () => {
+  it('about a plan, whichever strategy proposes it', async () => {
     const verdicts = new Set();
     const agree = (excusable, seed, bug) => {
       const { scenario } = excusable;
@@ -179,11 +179,11 @@ describe('all commands agree', () => {
       };
       expect(dissenters(answers, verdict === 'violation')).toEqual([]);
     };
-    fc.assert(fc.property(cases, seeds, bugs, agree), { seed: 1, numRuns: 40 });
+    await fc.assert(fc.property(cases, seeds, bugs, agree), { seed: 1, numRuns: 40 });
     expect(verdicts).toEqual(new Set(['ok', 'violation']));
   });
 
-  it('about a seed of the portfolio, and about the repro of its failure', () => {
+  it('about a seed of the portfolio, and about the repro of its failure', async () => {
     const verdicts = new Set();
     const agree = (excusable, seed, bug) => {
       const scenario = withSettings(excusable.scenario, bug ? { bug } : {});
@@ -192,7 +192,7 @@ describe('all commands agree', () => {
       const mutate = attempt(scenario, { seed, both: false }, {}).verdict === 'violation';
       expect(dissenters({ mutate, ...(repro && failuresOf(scenario, repro)) }, verdict === 'violation')).toEqual([]);
     };
-    fc.assert(fc.property(cases, seeds, bugs, agree), { seed: 1, numRuns: 60 });
+    await fc.assert(fc.property(cases, seeds, bugs, agree), { seed: 1, numRuns: 60 });
     expect(verdicts).toEqual(new Set(['ok', 'violation']));
   });
 

@@ -64,7 +64,7 @@ describe('clients.load', () => {
       expect(Math.abs((windows[i]?.offered ?? 0) - 300 * factor)).toBeLessThanOrEqual(4 * Math.sqrt(300 * factor));
   });
 
-  it('agrees with numerical integration', () => {
+  it('agrees with numerical integration', async () => {
     const small = fc.integer({ min: 1, max: 9 });
     const property = fc.property(small, small, small, fc.nat(99), fc.nat(300), (a, b, factor, from, area) => {
       const shape = {
@@ -80,7 +80,7 @@ describe('clients.load', () => {
       for (let sum = 0; sum < area; time += 1 / 64) sum += height(time + 1 / 128) / 64;
       expect(new LoadCurve(shape, 0).after(from, area)).toBeCloseTo(time, 1);
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 });
 

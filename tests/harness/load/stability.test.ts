@@ -35,7 +35,7 @@ function run(fields: object, options: Partial<RunOptions> = {}): ScenarioRun {
 
 it.each(BOTTLENECKS)(
   'generated systems that are limited by their %s agree with queueing theory',
-  (bottleneck) => {
+  async (bottleneck) => {
     const systems = fc.record({
       bottleneck: fc.constant(bottleneck),
       width: fc.integer({ min: 1, max: 6 }),
@@ -46,7 +46,7 @@ it.each(BOTTLENECKS)(
       disturbance: fc.constantFrom(...DISTURBANCES),
     });
     const options = { seed: bottleneck.length, numRuns: 3 * Number(process.env['SOAK'] ?? 1) };
-    for (const [i, one] of fc.sample(systems, options).entries()) {
+    for (const [i, one] of (await fc.sample(systems, options)).entries()) {
       const at = (utilization: number, arrivals: number): ScenarioRun =>
         runScenario(loadedTo(one, utilization, arrivals), { seed: String(i), executionMode: 'direct' });
       const { verdict, violations } = at(1.1, 2_500);

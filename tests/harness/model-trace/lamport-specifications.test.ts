@@ -118,7 +118,7 @@ describe('Paxos.tla', () => {
     expect(() => followModel(example.replace('"1a"', '"3a"'), paxosSpecification)).toThrow('state 2: msgs.0');
   });
 
-  it('answers or refuses if a value is damaged, and never crashes', () => {
+  it('answers or refuses if a value is damaged, and never crashes', async () => {
     const values = [...example.matchAll(/(?<=(?::>|\|->) )[\w"-]+/g)];
     const replacement = fc.constantFrom('-1', '0', '5', 'a1', 'a9', '"2a"', '"2b"', '{}');
     const property = fc.property(fc.constantFrom(...values), replacement, ({ index, 0: old }, text) => {
@@ -128,6 +128,6 @@ describe('Paxos.tla', () => {
         expect(error).toBeInstanceOf(UsageError);
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 40 });
+    await fc.assert(property, { seed: 1, numRuns: 40 });
   });
 });

@@ -232,7 +232,7 @@ describe('a model that receives a message twice', () => {
   ])('with %s, it %s', (line, answer) => expect(answerWith(line)).toBe(answer));
 });
 
-it('a damaged trace is read or refused, and never crashes the reader', () => {
+it('a damaged trace is read or refused, and never crashes the reader', async () => {
   const traces = [
     rebootTrace((action) => `recorder = [pc |-> ${action}]`).replaceAll(/State (\d): .*/g, 'STATE_$1 == '),
     JSON.stringify({ '#meta': {}, states: [{ action: { '#tup': ['A'] }, x: { '#map': [[1, { '#set': [] }]] } }] }),
@@ -252,5 +252,5 @@ it('a damaged trace is read or refused, and never crashes the reader', () => {
       }
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 3_000 });
+  await fc.assert(property, { seed: 1, numRuns: 3_000 });
 });

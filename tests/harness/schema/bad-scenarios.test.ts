@@ -112,7 +112,7 @@ describe('a YAML scenario', () => {
     expect(problem(`b0: &b0 [x]\n${levels.join('\n')}\n`)).toContain('aliases expand to too much data');
   });
 
-  it('reports a position for every error, however the text is mutated', () => {
+  it('reports a position for every error, however the text is mutated', async () => {
     const strange = fc.constantFrom(
       '[',
       '{',
@@ -134,7 +134,7 @@ describe('a YAML scenario', () => {
       '<<: ',
     );
     const edits = fc.record({ at: fc.nat(good.length), cut: fc.nat(20), put: fc.oneof(strange, fc.string()) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(edits, { minLength: 1, maxLength: 4 }), (changes) => {
         const text = changes.reduce((old, { at, cut, put }) => old.slice(0, at) + put + old.slice(at + cut), good);
         const found = problem(text);
@@ -174,12 +174,12 @@ describe('--set', () => {
   ])('%s=%s is rejected', (path, value, message) => {
     expect(() => withSettings(scenario, { [path]: value })).toThrow(message);
   });
-  it('throws only UsageError', () => {
+  it('throws only UsageError', async () => {
     const part = fc.oneof(
       fc.constantFrom('network', 'loss', 'faults', '0', 'clients', 'constructor', 'options', 'nodes'),
       fc.string(),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(part, { minLength: 1, maxLength: 4 }), fc.oneof(fc.string(), fc.json()), (path, value) => {
         try {
           withSettings(scenario, { [path.join('.')]: value });

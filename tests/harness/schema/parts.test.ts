@@ -51,7 +51,7 @@ describe('a wiring mistake is reported with its line', () => {
     expect(() => readYamlScenario(yaml(parts, rest), 'x.yaml')).toThrow(message);
   });
 
-  it('or the system runs, for any wiring', () => {
+  it('or the system runs, for any wiring', async () => {
     const name = fc.constantFrom('a', 'b', 'a1', 'constructor', 'all');
     const part = fc.record(
       {
@@ -79,7 +79,7 @@ describe('a wiring mistake is reported with its line', () => {
       valid++;
       expect(runScenario(scenario, { seed: '1' }).verdict).toBe('ok');
     };
-    fc.assert(fc.property(fc.dictionary(name, part, { maxKeys: 3 }), check), { seed: 1, numRuns: 500 });
+    await fc.assert(fc.property(fc.dictionary(name, part, { maxKeys: 3 }), check), { seed: 1, numRuns: 500 });
     expect(valid).toBeGreaterThan(5);
   });
 });

@@ -75,7 +75,7 @@ it("a lesson's check may say hand", () => {
   expect(upgradedStep({ check: { hand: 'crash', then: 'a' } })).toEqual({ check: { action: 'crash', then: 'a' } });
 });
 
-it('the readers accept any content, and a second conversion changes nothing', () => {
+it('the readers accept any content, and a second conversion changes nothing', async () => {
   const key = fc.constantFrom(
     'settings',
     'swarm',
@@ -93,5 +93,5 @@ it('the readers accept any content, and a second conversion changes nothing', ()
       expect(upgraded(upgraded(content))).toEqual(upgraded(content));
     expect(() => upgradedCampaign(content)).not.toThrow();
   };
-  fc.assert(fc.property(fc.dictionary(key, value), law), { seed: 1, numRuns: 300 });
+  await fc.assert(fc.property(fc.dictionary(key, value), law), { seed: 1, numRuns: 300 });
 });

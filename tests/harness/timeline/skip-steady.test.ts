@@ -23,8 +23,8 @@ it('converts times and lengths', () => {
   expect([scale.lengthOf({ from: 120, to: 130 }), scale.weightOf({ from: 120, to: 130 })]).toEqual([10, 60]);
 });
 
-it('returns a scenario that repeats the pilot run', () => {
-  fc.assert(
+it('returns a scenario that repeats the pilot run', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom('raft', 'zab', 'abd'), schedules(3, 60), (protocol, schedule) => {
       // Round times and a constant latency make many events simultaneous.
       const faults = schedule.map((fault) => ({ ...fault, at: fault.at * 1_000, for: fault.for * 1_000 }));

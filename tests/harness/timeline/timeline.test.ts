@@ -32,10 +32,10 @@ function naiveCount(exported: string, endMs: number, outageAfterMs: number) {
   };
 }
 
-it('agrees with a naive count over the history, and over the schedule for the quorum', () => {
+it('agrees with a naive count over the history, and over the schedule for the quorum', async () => {
   const protocols = fc.constantFrom('raft', 'multi-paxos', 'viewstamped-replication', 'abd');
   let outages = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(protocols, schedules(3, 5_000), fc.boolean(), (protocol, faults, retry) => {
       // Times in whole milliseconds make the count exact.
       const clients = { count: 2, think: '37ms', timeout: '400ms', retry, operations: [{ request: 'write' }] };

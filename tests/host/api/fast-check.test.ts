@@ -9,6 +9,7 @@ import { type Scenario, defineScenario } from '../../../harness/index.js';
 import { catalogue, scenarioNamed } from '../../../scenarios/index.js';
 import { store } from './stores.js';
 import type { SessionClient } from '../../../engine/index.js';
+import { checkProperty } from '../../check-property.js';
 
 /** Counts the faults and operations in a run. */
 function sizeOf({ plan }: Pick<OneRun, 'plan'>): number {
@@ -16,18 +17,20 @@ function sizeOf({ plan }: Pick<OneRun, 'plan'>): number {
 }
 
 describe('runs', () => {
-  it('pass if the protocol is correct', () => {
-    fc.assert(
+  it('pass if the protocol is correct', async () => {
+    await fc.assert(
       fc.property(runs(store), (run) => expectHolds(store, run)),
       { seed: 1, numRuns: 20 },
     );
   });
 
-  it('keep the targets of operations, and are refused for a session', () => {
+  it('keep the targets of operations, and are refused for a session', async () => {
     const withClients = (clients: object): Scenario =>
       defineScenario({ ...store.input, protocol: store.protocol, clients: { count: 1, ...clients } });
     const targeted = withClients({ operations: [{ request: 'read', target: 'n2' }] });
-    expect(fc.sample(workloads(targeted, { min: 1, max: 1 }), 1).flat()).toMatchObject([{ target: 'n2' }]);
+    expect((await fc.sample(workloads(targeted, { min: 1, max: 1 }), { seed: 1, numRuns: 1 })).flat()).toMatchObject([
+      { target: 'n2' },
+    ]);
     const coded = withClients({
       *session(client: SessionClient) {
         yield* client.request('read', { key: client.key });
@@ -36,19 +39,22 @@ describe('runs', () => {
     expect(() => runs(coded)).toThrow('its session makes them');
   });
 
-  it('are valid for every scenario in the catalogue', () => {
+  it('are valid for every scenario in the catalogue', async () => {
     const scenarios = catalogue.filter((one) => one.kind === 'scenario');
     expect(scenarios).not.toHaveLength(0);
     for (const scenario of scenarios) {
-      for (const { plan } of fc.sample(runs(scenario), { seed: 1, numRuns: 1 })) {
+      for (const { plan } of await fc.sample(runs(scenario), { seed: 1, numRuns: 1 })) {
         const run: OneRun = { seed: '1', plan: { ...plan!, until: '1ms' } };
         expect(() => expectHolds(scenario, run), scenario.name).not.toThrow();
       }
     }
   });
 
-  it('never use a saved result without the operation that saves it', () => {
-    const scripts = fc.sample(workloads(scenarioNamed('multi-site/siblings') as Scenario), { seed: 1, numRuns: 50 });
+  it('never use a saved result without the operation that saves it', async () => {
+    const scripts = await fc.sample(workloads(scenarioNamed('multi-site/siblings') as Scenario), {
+      seed: 1,
+      numRuns: 50,
+    });
     const users = scripts.filter((script) => JSON.stringify(script).includes('$found'));
     expect(users.length).toBeGreaterThan(0);
     for (const script of users) expect(script.map(({ keep }) => keep)).toContain('found');
@@ -64,7 +70,10 @@ describe('runs', () => {
         const candidate = reproOfRun(store, { ...run, bug });
         return !fails(runRepro(store, candidate, { evidence: false, warnings: true }), candidate);
       };
-      const { failed, counterexample } = fc.check(fc.property(runs(store), holds), { seed: 12, numRuns: 50 });
+      const { failed, counterexample } = await checkProperty(fc.property(runs(store), holds), {
+        seed: 12,
+        numRuns: 50,
+      });
       expect(failed).toBe(true);
       const { repro } = fuzzSeed(store, '6', { settings: {}, bug });
       const ours = await shrink(

@@ -4,6 +4,7 @@ import { defineProtocol } from '../../../engine/index.js';
 import { runs } from '../../../host/api/fast-check.js';
 import { expectHolds, expectNoFailure } from '../../../host/api/testing.js';
 import { defineScenario, type Scenario } from '../../../harness/index.js';
+import { checkProperty } from '../../check-property.js';
 
 interface Store {
   options: { answers: boolean };
@@ -30,9 +31,9 @@ const store = (more: object): Scenario =>
     ...more,
   });
 const clients = { count: 1, operations: [{ request: 'read' }, { request: 'write' }] };
-const checkAll = (scenario: Scenario): string => {
+const checkAll = async (scenario: Scenario): Promise<string> => {
   const property = fc.property(runs(scenario), (run) => expectHolds(scenario, run));
-  return String(fc.check(property, { seed: 1, endOnFailure: true }).errorInstance);
+  return String((await checkProperty(property, { seed: 1, endOnFailure: true })).errorInstance);
 };
 
 describe('fast-check catches a store that forgets every write', () => {
@@ -48,13 +49,13 @@ describe('fast-check catches a store that forgets every write', () => {
       { clients: { count: 1, operations: [{ request: 'write', then: [{ request: 'read' }] }] } },
     ],
     ['that has only a script', { script }],
-  ])('%s', (_, more) => expect(checkAll(store(more))).toContain('not linearizable'));
+  ])('%s', (_, more) => expect(checkAll(store(more))).resolves.toContain('not linearizable'));
 });
 
 describe('a store that never replies', () => {
   const silent = (): Scenario => store({ clients, options: { answers: false } });
   const message = 'undecided: linearizable was not checked in any run';
-  it('fails a property test', () => expect(checkAll(silent())).toContain(message));
+  it('fails a property test', () => expect(checkAll(silent())).resolves.toContain(message));
   it('fails a multi-seed test', () =>
     expect(expectNoFailure(silent(), { seeds: 3 })).rejects.toThrow('violation: strict/stall'));
 });

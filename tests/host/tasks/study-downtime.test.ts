@@ -60,7 +60,7 @@ function naiveDowntime(history: History, period: Period, threshold: Micros): Mic
   return sumOf(silences, (length) => (length > threshold ? length : 0));
 }
 
-it('downtime equals a naive count, and covers the time in which all nodes were down', () => {
+it('downtime equals a naive count, and covers the time in which all nodes were down', async () => {
   const property = fc.property(cases, ({ protocol, clients, faults }) => {
     const scenario = scenarioOf(protocol, clients, faults);
     const run = measured(scenario);
@@ -79,7 +79,7 @@ it('downtime equals a naive count, and covers the time in which all nodes were d
     const uptimeMax = 100 * (1 - least / (service.to - service.from));
     for (const { request } of operations) expect(uptimeOf(run, request)).toBeLessThanOrEqual(uptimeMax + 1e-9);
   });
-  fc.assert(property, { seed: 1, numRuns: 30 });
+  await fc.assert(property, { seed: 1, numRuns: 30 });
 });
 
 const patient = { count: 4, rate: 20, timeout: '60s', retry: true };

@@ -80,7 +80,7 @@ test('every state that a kill leaves with tornWrites: false is possible without 
     removed += usual.length - denied.length;
   };
   const calls = fc.array(call, { minLength: 2, maxLength: 6 });
-  await fc.assert(fc.asyncProperty(calls, isSubset), { seed: 1, numRuns: 40 });
+  await fc.assert(fc.property(calls, isSubset), { seed: 1, numRuns: 40 });
   expect(removed).toBeGreaterThan(10);
 });
 

@@ -28,7 +28,7 @@ describe('splitWrites: false', () => {
     const isWhole = async (written, seed) => {
       expect(await readsOf(written, String(seed), denying('splitWrites'))).toEqual(written);
     };
-    await fc.assert(fc.asyncProperty(sizes, fc.nat(), isWhole), { seed: 1, numRuns: 25 });
+    await fc.assert(fc.property(sizes, fc.nat(), isWhole), { seed: 1, numRuns: 25 });
   });
 
   it('keeps apart the writes that wait for a connection, but not those that are corked', async () => {

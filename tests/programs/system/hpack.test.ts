@@ -29,16 +29,16 @@ test("decodes the requests of Node's real client, with every Huffman code and a 
   expect(received).toMatchObject(sent);
 });
 
-test('decodes what it has encoded', () => {
+test('decodes what it has encoded', async () => {
   const text = fc.string({ unit: 'binary-ascii', maxLength: 400, size: 'max' });
   const field = fc.tuple(fc.oneof(fc.constantFrom(':path', 'accept-charset', 'via'), text), text, fc.boolean());
   const property = fc.property(fc.array(field), (fields) => {
     expect(new HpackDecoder().decode(encodeFields(fields))).toEqual(fields);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
-test('rejects random bytes only with a connection error', () => {
+test('rejects random bytes only with a connection error', async () => {
   const property = fc.property(fc.uint8Array(), (bytes) => {
     try {
       return Array.isArray(new HpackDecoder().decode(Buffer.from(bytes)));
@@ -46,5 +46,5 @@ test('rejects random bytes only with a connection error', () => {
       return error instanceof ConnectionError;
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 2000 });
+  await fc.assert(property, { seed: 1, numRuns: 2000 });
 });

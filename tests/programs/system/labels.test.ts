@@ -69,8 +69,8 @@ const CONVERSATIONS: Record<string, readonly Message[]> = {
 };
 
 describe.each(Object.entries(CONVERSATIONS))('%s', (_, messages) => {
-  test('labels each message once, however it is divided into writes', () => {
-    const property = fc.property(fc.infiniteStream(fc.integer({ min: 1, max: 80 })), (sizes) => {
+  test('labels each message once, however it is divided into writes', async () => {
+    const property = fc.property(fc.iterator(fc.integer({ min: 1, max: 80 }), { minLength: Infinity }), (sizes) => {
       const labeller = new ConnectionLabeller(WIRE_FORMATS);
       for (const [index, [direction, text, expected]] of messages.entries()) {
         const labels = [];
@@ -82,10 +82,10 @@ describe.each(Object.entries(CONVERSATIONS))('%s', (_, messages) => {
         expect(labels.filter((label) => label !== null && label !== 'data')).toEqual([expected]);
       }
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 
-  test('gives short, printable labels to corrupted messages', () => {
+  test('gives short, printable labels to corrupted messages', async () => {
     const edit = fc.tuple(fc.nat(messages.length - 1), fc.nat(60), fc.nat(5), fc.string({ unit: 'binary-ascii' }));
     const property = fc.property(fc.array(edit), (edits) => {
       const texts = messages.map(([, text]) => text);
@@ -95,7 +95,7 @@ describe.each(Object.entries(CONVERSATIONS))('%s', (_, messages) => {
         /^[ -~]{1,90}$/.test(labeller.label(direction, bytes(texts[i]!)) ?? 'x'),
       );
     });
-    fc.assert(property, { seed: 1, numRuns: 500 });
+    await fc.assert(property, { seed: 1, numRuns: 500 });
   });
 });
 
@@ -199,7 +199,7 @@ describe.each(Object.entries(DESCRIBED))('the description of %s', (_, messages) 
     expect(described(messages)).toEqual(messages.map(([, , words]) => words));
   });
 
-  test('is one short line for corrupted messages', () => {
+  test('is one short line for corrupted messages', async () => {
     const edit = fc.tuple(fc.nat(messages.length - 1), fc.nat(40), fc.nat(5), fc.uint8Array({ maxLength: 4 }));
     const property = fc.property(fc.array(edit), (edits) => {
       const texts = messages.map(([, text]) => text);
@@ -209,6 +209,6 @@ describe.each(Object.entries(DESCRIBED))('the description of %s', (_, messages) 
         /^[^\n]{1,600}$/.test(words),
       );
     });
-    fc.assert(property, { seed: 1, numRuns: 200 });
+    await fc.assert(property, { seed: 1, numRuns: 200 });
   });
 });

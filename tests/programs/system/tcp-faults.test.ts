@@ -327,7 +327,7 @@ describe('a stream under loss, duplication, reordering, partitions and pauses', 
       }),
       seed: fc.nat(),
     };
-    const property = fc.asyncProperty(fc.record(inputs), async ({ up, down, loss, duplicate, cuts, pause, seed }) => {
+    const property = fc.property(fc.record(inputs), async ({ up, down, loss, duplicate, cuts, pause, seed }) => {
       const faults = [
         { at: '0s', for: '5s', do: 'link', rule: { loss, duplicate } },
         { at: `${pause.at}ms`, for: `${pause.duration}ms`, do: 'pause', whom: pause.whom },

@@ -56,7 +56,7 @@ function hintOf(path: string): unknown {
 }
 
 /** The reader for `model: self` finds what go-bolt has written, and survives damage to the start of any page. */
-function expectKeys(file: Buffer): void {
+async function expectKeys(file: Buffer): Promise<void> {
   const rows = Array.from({ length: 150 }, (_, i) => `${i}`)
     .sort()
     .map((key) => ({ key, value: 'big'.repeat(4000) }));
@@ -66,7 +66,7 @@ function expectKeys(file: Buffer): void {
     for (let at = pages * 4096 + offset; at < file.length; at += 4096) damaged[at] = byte;
     boltTables(damaged, 'db');
   };
-  fc.assert(fc.property(fc.nat(4), fc.nat(63), fc.nat(255), survives), { seed: 1, numRuns: 50 });
+  await fc.assert(fc.property(fc.nat(4), fc.nat(63), fc.nat(255), survives), { seed: 1, numRuns: 50 });
 }
 
 describe.skipIf(lacksGo)('dependencies of Go programs', { timeout: BUILD_MS }, () => {
@@ -78,7 +78,7 @@ describe.skipIf(lacksGo)('dependencies of Go programs', { timeout: BUILD_MS }, (
     onTestFinished(() => mount.mockRestore());
     const run = (await probe(app, [])).run();
     expect(notChecked(run)).toContain("misuse of Bolt's memory");
-    expectKeys([...mount.mock.results[0]!.value.writtenFiles().keys()][0].content());
+    await expectKeys([...mount.mock.results[0]!.value.writtenFiles().keys()][0].content());
     expect(printed(run)).toEqual([
       '2 keys, old, <nil>',
       '100 keys, new, <nil>',

@@ -62,9 +62,9 @@ function visitedSegments(code: Buffer, start: number, answers: readonly boolean[
   return { isUnwinding: exports.f(start) === 1, visited };
 }
 
-it('keeps every path from the points at which a function can start or resume', () => {
+it('keeps every path from the points at which a function can start or resume', async () => {
   const [original, direct] = [goFunction([SIGN_EXTEND]), edited(goFunction([SIGN_EXTEND]))];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(0, 1, 2, 5), fc.array(fc.boolean()), (start, answers) => {
       expect(visitedSegments(direct, start, answers)).toEqual(visitedSegments(original, start, answers));
     }),

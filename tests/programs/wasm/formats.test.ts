@@ -12,6 +12,7 @@ import { LineTable } from '../../../programs/wasm/go/line-table.js';
 import { readableName, rustPanicIn } from '../../../programs/wasm/rust/rust-panic.js';
 import { folderWith } from '../programs.js';
 import { GO_NODE, RUST_NODE } from './probes.js';
+import { checkProperty } from '../../check-property.js';
 
 afterEach(() => vi.unstubAllEnvs());
 
@@ -86,9 +87,9 @@ const GO_MEMORY = Buffer.from([
 const goCallers = (memory: Buffer) =>
   new LineTable(memory).callers(new DataView(memory.buffer, memory.byteOffset, memory.length), 0, 5);
 
-it('reads the numbers that it writes', () => {
+it('reads the numbers that it writes', async () => {
   const property = fc.property(fc.nat(), (value) => new ByteReader(Buffer.from(leb128(value))).unsigned() === value);
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
   expect(new ByteReader(Buffer.of(0xc0, 0xbb, 0x78)).signed()).toBe(-123_456);
 });
 
@@ -115,7 +116,7 @@ it.each<[string, Buffer, (bytes: Buffer) => unknown]>([
   ['module', moduleWith(), (bytes) => new WasmBinary(bytes).functionNames()],
   ['DWARF table', DEBUG_LINE, dwarfLines],
   ['Go table', GO_MEMORY, goCallers],
-])('reads a damaged %s, or throws a RangeError', (_, sample, read) => {
+])('reads a damaged %s, or throws a RangeError', async (_, sample, read) => {
   const changes = fc.array(fc.tuple(fc.nat(sample.length - 1), fc.nat(255)), { maxLength: 4 });
   const property = fc.property(changes, fc.nat(3), (edits, cut) => {
     const bytes = Buffer.from(sample);
@@ -126,10 +127,10 @@ it.each<[string, Buffer, (bytes: Buffer) => unknown]>([
       return error instanceof RangeError;
     }
   });
-  expect(fc.check(property, { seed: 1, numRuns: 500 }).counterexample).toBeNull();
+  expect((await checkProperty(property, { seed: 1, numRuns: 500 })).counterexample).toBeNull();
 });
 
-it('finds a panic after any other output', () => {
+it('finds a panic after any other output', async () => {
   const frames = [{ file: 'src/a b.rs', line: 3 }];
   const property = fc.property(fc.string(), (log) => {
     for (const text of [
@@ -146,7 +147,7 @@ it('finds a panic after any other output', () => {
     expect([rustPanicIn(log), goPanicIn(log)]).toEqual([undefined, undefined]);
     expect(readableName(`_ZN4node6handle17h0123456789abcdefE${log}`)).toBe('handle');
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 function fileWith(bytes: Buffer): string {

@@ -20,12 +20,12 @@ it('labels and describes a call of net/rpc', () => {
   expect(read(CALL)).toEqual(['KV.Get', '(value -3)']);
 });
 
-it('survives any damage to a call', () => {
+it('survives any damage to a call', async () => {
   const edits = fc.array(fc.tuple(fc.nat(2 * CALL.length), fc.oneof(fc.nat(16), fc.nat(255))));
   const survives = fc.property(edits, (changes) => {
     const bytes = Buffer.concat([CALL, CALL]);
     for (const [index, value] of changes) bytes[index] = value;
     expect(read(bytes)[0]).toBeTypeOf('string');
   });
-  fc.assert(survives, { seed: 1, numRuns: 2000 });
+  await fc.assert(survives, { seed: 1, numRuns: 2000 });
 });

@@ -11,8 +11,8 @@ const topology = fc.record({
 });
 
 describe('topologies', () => {
-  it('are connected, undirected and free of self-loops', () => {
-    fc.assert(
+  it('are connected, undirected and free of self-loops', async () => {
+    await fc.assert(
       fc.property(topology, fc.integer({ min: 1, max: 30 }), (kind, n) => {
         const adjacency = adjacencyOf(kind, n);
         expect(adjacency).toHaveLength(n);
@@ -29,8 +29,8 @@ describe('topologies', () => {
     );
   });
 
-  it('have the diameter computed by Floyd–Warshall', () => {
-    fc.assert(
+  it('have the diameter computed by Floyd–Warshall', async () => {
+    await fc.assert(
       fc.property(topology, fc.integer({ min: 1, max: 14 }), (kind, n) => {
         const adjacency = adjacencyOf(kind, n);
         const far = adjacency.map((neighbours, i) =>

@@ -7,6 +7,7 @@ import { sequence } from '../../../protocols/multi-site/crdts/sequence.js';
 import type { Dot } from '../../../protocols/parts/causal-context.js';
 import { sameValue } from '../../../protocols/parts/values.js';
 import { SOAK } from '../../checkers/soak.js';
+import { checkProperty } from '../../check-property.js';
 
 /** A CRDT under test. `update` turns a small random number into a delta. */
 interface Subject<State> {
@@ -106,8 +107,8 @@ function propertyOf(crdt: Subject<unknown>, law: Law) {
 }
 
 describe.each(Object.entries(SUBJECTS))('the merge of the %s', (_, crdt) => {
-  it.each(Object.entries(LAWS))('is %s', (__, law) => {
-    fc.assert(propertyOf(crdt, law), { seed: 1, numRuns: 100 * SOAK });
+  it.each(Object.entries(LAWS))('is %s', async (__, law) => {
+    await fc.assert(propertyOf(crdt, law), { seed: 1, numRuns: 100 * SOAK });
   });
 });
 
@@ -132,8 +133,12 @@ describe('the laws', () => {
     ['ignores-right-origin', 'associative'],
     ['a counter that sums totals', 'idempotent'],
     ['a register without a tie-break', 'commutative'],
-  ] as const)('show that %s is not %s', (bug, law) => {
-    const result = fc.check(propertyOf(broken[bug], LAWS[law]), { seed: 1, numRuns: 100, endOnFailure: true });
+  ] as const)('show that %s is not %s', async (bug, law) => {
+    const result = await checkProperty(propertyOf(broken[bug], LAWS[law]), {
+      seed: 1,
+      numRuns: 100,
+      endOnFailure: true,
+    });
     expect(result.errorInstance).toMatchObject({ message: 'Property failed by returning false' });
   });
 });

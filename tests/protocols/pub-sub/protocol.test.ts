@@ -91,10 +91,10 @@ describe('exchanges', () => {
     expect(receives('topic', ['a.*', '*.b'], 'a.b')).toBe(1);
   });
 
-  it('topic matching agrees with the regular expressions of Correct Routing', () => {
+  it('topic matching agrees with the regular expressions of Correct Routing', async () => {
     const keys = (...words: string[]) =>
       fc.array(fc.constantFrom(...words), { maxLength: 4 }).map((all) => all.join('.'));
-    const patterns = fc.sample(keys('a', 'b+', '', '*', '#'), { seed: 1, numRuns: 60 });
+    const patterns = await fc.sample(keys('a', 'b+', '', '*', '#'), { seed: 1, numRuns: 60 });
     const script = fc
       .sample(keys('a', 'b+', 'bb', ''), { seed: 1, numRuns: 60 })
       .map((key, i) => publish(5 * i, key, i));

@@ -29,8 +29,8 @@ function hasDot(all: readonly Dot[], actor: string, counter: number): boolean {
 }
 
 describe('causal contexts', () => {
-  it('are sets of dots, regardless of insertion order', () => {
-    fc.assert(
+  it('are sets of dots, regardless of insertion order', async () => {
+    await fc.assert(
       fc.property(dots, dots, (a, b) => {
         const joined = union(contextOf(a), contextOf(b));
         for (const actor of ['n1', 'n2', 'n3']) {
@@ -128,8 +128,8 @@ describe('Merkle trees', () => {
     expect(hashOf(one, 0, 0)).toBe(hashOf(other, 0, 0));
   });
 
-  it('identify exactly the leaves that differ', () => {
-    fc.assert(
+  it('identify exactly the leaves that differ', async () => {
+    await fc.assert(
       fc.property(fc.subarray(keys, { maxLength: 5 }), (changed) => {
         const mine = merkleTree(
           keys.map((key) => item(key)),

@@ -56,13 +56,13 @@ function isWithinBound({ algorithm, limit, window, burst }: Policy, times: reado
 const admitted = (decisions: readonly (number | null)[]): number[] => decisions.filter((time) => time !== null);
 
 describe.each(ALGORITHMS)('%s', (algorithm) => {
-  it('keeps its bound, even if the clock steps back', () => {
+  it('keeps its bound, even if the clock steps back', async () => {
     const holds = (policy: Policy, times: number[]) => isWithinBound(policy, admitted(decide(policy, times)));
-    fc.assert(fc.property(policies(algorithm), readings(-80), holds), { seed: 1 });
+    await fc.assert(fc.property(policies(algorithm), readings(-80), holds), { seed: 1 });
   });
 
-  it('decides the same if idle states are forgotten', () => {
-    fc.assert(
+  it('decides the same if idle states are forgotten', async () => {
+    await fc.assert(
       fc.property(policies(algorithm), readings(0), (policy, times) => {
         expect(decide(policy, times, true)).toEqual(decide(policy, times));
       }),
@@ -73,18 +73,18 @@ describe.each(ALGORITHMS)('%s', (algorithm) => {
 
 it.each(['fixed-window', 'sliding-log', 'token-bucket'] as const)(
   '%s refuses only what would break its bound',
-  (name) => {
+  async (name) => {
     const holds = (policy: Policy, times: number[]): boolean => {
       const decisions = decide(policy, times);
       return times.every(
         (now, i) => decisions[i] !== null || !isWithinBound(policy, [...admitted(decisions.slice(0, i)), now]),
       );
     };
-    fc.assert(fc.property(policies(name), readings(0), holds), { seed: 1 });
+    await fc.assert(fc.property(policies(name), readings(0), holds), { seed: 1 });
   },
 );
 
-it('a leaky bucket refuses a request exactly if queueMax others are waiting', () => {
+it('a leaky bucket refuses a request exactly if queueMax others are waiting', async () => {
   const holds = (policy: Policy, times: number[]): boolean => {
     const decisions = decide(policy, times);
     return times.every((now, i) => {
@@ -93,7 +93,7 @@ it('a leaky bucket refuses a request exactly if queueMax others are waiting', ()
     });
   };
   const queueing = policies('leaky-bucket').filter(({ queueMax }) => queueMax > 0);
-  fc.assert(fc.property(queueing, readings(0), holds), { seed: 1 });
+  await fc.assert(fc.property(queueing, readings(0), holds), { seed: 1 });
 });
 
 it('a sliding counter weights the previous window by its overlap', () => {

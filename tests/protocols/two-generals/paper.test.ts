@@ -74,8 +74,8 @@ describe('rules', () => {
     }
   });
 
-  it('last-message: the generals disagree only if the last message is lost', () => {
-    fc.assert(
+  it('last-message: the generals disagree only if the last message is lost', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 12 }), fc.nat(), (acknowledgements, n) => {
         const delivered = n % (acknowledgements + 2);
         const { plans, violations, sent } = campaign({ acknowledgements }, delivered);

@@ -17,9 +17,11 @@ const clicks = fc.array(fc.record({ percent: fc.integer({ min: 0, max: 99 }), me
   maxLength: 10,
 });
 
-function* randomRuns(scenario: Scenario): Generator<PlayedRun> {
+async function* randomRuns(scenario: Scenario): AsyncGenerator<PlayedRun> {
   const { model } = play(scenario);
-  for (const [run, sequence] of fc.sample(clicks, { seed: 1, numRuns: RUNS, unbiased: true }).entries()) {
+  for (const [run, sequence] of (
+    await fc.sample(clicks, { seed: 1, numRuns: RUNS, plugins: [fc.unbiased()] })
+  ).entries()) {
     // One Byzantine node voids the conclusions of most protocols, so most of their runs must do without.
     const mayLie = run % 4 === 3 || scenario.protocol.faultModel?.byzantine !== undefined;
     yield play(
@@ -60,9 +62,9 @@ describe.each([
 ])('after random actions from the menus of %s', (name, until) => {
   const scenario = withSettings(named(name), { until });
 
-  it('the ending is true, and the disks are shown as they are', () => {
+  it('the ending is true, and the disks are shown as they are', async () => {
     const endings = new Set<string>();
-    for (const played of randomRuns(scenario)) {
+    for await (const played of randomRuns(scenario)) {
       const { simulation, model, ending } = played;
       expect.soft(falseIn(played), `${ending} ${JSON.stringify(simulation.interventions)}`).toEqual([]);
       for (const { id, durable } of simulation.world.nodes)
@@ -72,13 +74,13 @@ describe.each([
     expect(endings.size).toBeGreaterThan(5);
   });
 
-  it('a planted conclusion that repeats the one of an earlier run is caught', () => {
+  it('a planted conclusion that repeats the one of an earlier run is caught', async () => {
     const narration = narrations.get(scenario.protocol.name) as { conclusion(...state: unknown[]): string };
     const { conclusion } = narration;
     let first: string | undefined;
     const spy = vi.spyOn(narration, 'conclusion').mockImplementation((...state) => (first ??= conclusion(...state)));
     try {
-      for (const played of randomRuns(scenario)) if (falseIn(played).length > 0) return;
+      for await (const played of randomRuns(scenario)) if (falseIn(played).length > 0) return;
       expect.unreachable();
     } finally {
       spy.mockRestore();

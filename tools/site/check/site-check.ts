@@ -143,7 +143,7 @@ void test('the old addresses of pages and sections lead to the new ones', async 
   for (const [from, to] of [
     ['guides/course.html', 'guides/teaching.html#a-twelve-week-course'],
     ['guides/course.html#the-labs', 'guides/teaching.html#the-labs'],
-    ['guides/fixes.html#the-budget', 'reference/failures.html#the-budget'],
+    ['guides/fixes.html#the-budget', 'guides/failures.html#the-budget'],
     ['guides/failure-traces.html#statistics', 'reference/trace-inputs.html#statistics'],
   ]) {
     await page.goto(`${home}docs/${from}`, { waitUntil: 'commit' });

@@ -52,6 +52,16 @@ const SCRIPTS = {
   retry: [FIRST, SECOND].map((one) => ({ ...one, client: 'c1' })),
 };
 
+const DISTURBANCES = await fc.sample(
+  fc.record({
+    at: fc.nat(ms(8)),
+    node: fc.constantFrom('n1', 'n2'),
+    fault: fc.constantFrom('pause', 'slow', 'none'),
+    hasDisk: fc.boolean(),
+  }),
+  { seed: 1, numRuns: SEEDS },
+);
+
 /** Returns the states of runs with random latencies, slow nodes and disks, pauses, retries and at most one crash. */
 function engineStates(description) {
   const all: string[][] = [];
@@ -62,13 +72,7 @@ function engineStates(description) {
     afterStep: (states) => void all.push(states),
     atEnd: (states) => void (last = states),
   });
-  const choices = fc.record({
-    at: fc.nat(ms(8)),
-    node: fc.constantFrom('n1', 'n2'),
-    fault: fc.constantFrom('pause', 'slow', 'none'),
-    hasDisk: fc.boolean(),
-  });
-  for (const [seed, { at, node, fault, hasDisk }] of fc.sample(choices, { seed: 1, numRuns: SEEDS }).entries()) {
+  for (const [seed, { at, node, fault, hasDisk }] of DISTURBANCES.entries()) {
     const slow = { do: 'slow', whom: node, processing: { uniform: [0, ms(4)] }, at: 0 };
     const faults = [
       ...(fault === 'slow' ? [slow] : fault === 'pause' ? [{ do: 'pause', whom: node, at: 1, for: ms(6) }] : []),
@@ -200,9 +204,9 @@ const themes = Object.entries(focusedDescriptions);
 it.each([
   ...themes.map(([theme, arbitrary]) => [theme, Math.ceil(PROTOCOLS / themes.length), arbitrary] as const),
   ['all features', PROTOCOLS, descriptions] as const,
-])('exploration agrees with the engine, with each reduction on and off: %s', (_, count, arbitrary) => {
+])('exploration agrees with the engine, with each reduction on and off: %s', async (_, count, arbitrary) => {
   let compared = 0;
-  for (const description of fc.sample(arbitrary, { seed: 1, numRuns: 20 * count })) {
+  for (const description of await fc.sample(arbitrary, { seed: 1, numRuns: 20 * count })) {
     // Retries together with a crash exceed `STATES_MAX`, which takes long to find out.
     if (description.clients === 'retry' && description.crashes) continue;
     let states: ReturnType<typeof engineStates> | undefined;

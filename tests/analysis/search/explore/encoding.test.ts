@@ -27,8 +27,8 @@ function spelled(value: unknown, isOrdered: boolean): string {
 const rulesOf = (exploration: object) => new FieldRules(declarationsOf({ exploration } as never));
 
 describe('encode', () => {
-  it.each([true, false])('is equal exactly for equal values, with isOrdered %s', (isOrdered) => {
-    const samples = fc.sample(values, { seed: 1, numRuns: 3_000 });
+  it.each([true, false])('is equal exactly for equal values, with isOrdered %s', async (isOrdered) => {
+    const samples = await fc.sample(values, { seed: 1, numRuns: 3_000 });
     const rules = isOrdered ? FieldRules.NONE : FieldRules.UNORDERED;
     const encodings = samples.map((value) => encode(value, rules));
     const spellings = samples.map((value) => spelled(value, isOrdered));

@@ -46,12 +46,12 @@ function isAccepted(history: History): boolean {
   return true;
 }
 
-it('the monitor of exploration agrees with the linearizability checker', () => {
+it('the monitor of exploration agrees with the linearizability checker', async () => {
   const verdicts = new Set<boolean>();
   const agrees = fc.property(histories, (history) => {
     verdicts.add(isAccepted(history));
     expect(isAccepted(history)).toBe(linearizable(history, modelNamed('kv')).verdict !== 'violation');
   });
-  fc.assert(agrees, { seed: 1, numRuns: 1_500 * SOAK });
+  await fc.assert(agrees, { seed: 1, numRuns: 1_500 * SOAK });
   expect(verdicts.size).toBe(2);
 });

@@ -60,7 +60,7 @@ function expectValid(system: RandomSystem, counterexample: Counterexample<string
     expect(cycle.some(({ from, move }) => move.fairness === fairness || !enabled(from).includes(fairness))).toBe(true);
 }
 
-it('every order and reduction agrees with a naive search on random protocols', () => {
+it('every order and reduction agrees with a naive search on random protocols', async () => {
   const seen = new Set<string>();
   const noteCases = (system, result, isSafe, states) => {
     const { counterexample, symmetry, partialOrder } = result;
@@ -92,7 +92,7 @@ it('every order and reduction agrees with a naive search on random protocols', (
       noteCases(system, result, isSafe, states);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 80 * SOAK, endOnFailure: true });
+  await fc.assert(property, { seed: 1, numRuns: 80 * SOAK, endOnFailure: true });
   expect([...seen].sort().join(', ')).toBe(
     'asymmetry noticed, cycle, deadlock, liveness, ok with 0 goals, ok with 1 goals, partial order reduces, safety, ' +
       'stop, symmetry reduces, ticks noticed',

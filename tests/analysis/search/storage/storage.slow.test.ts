@@ -181,7 +181,7 @@ describe('maintenance in a cluster', () => {
   const cluster = (swarm) =>
     defineScenario({ protocol, name: 'a', summary: 'A.', nodes: NODES, until: '2s', progress: '1s', clients, swarm });
 
-  function expectOfAllDraws(swarm, expectation) {
+  async function expectOfAllDraws(swarm, expectation) {
     const scenario = cluster(swarm);
     const [draw] = maintenanceOf(scenario);
     const times = { begin: ms(10), end: ms(900), timeout: ms(100), roundTrip: ms(4) };
@@ -191,7 +191,7 @@ describe('maintenance in a cluster', () => {
       expect(faults.filter(({ at, for: lasts = 0 }) => at < times.begin || at + lasts > times.end)).toEqual([]);
       expectation(faults);
     });
-    fc.assert(property, { seed: 1, numRuns: 200 });
+    await fc.assert(property, { seed: 1, numRuns: 200 });
   }
 
   it('wipes one of the selected nodes', () =>

@@ -77,10 +77,10 @@ describe('a trigger for a system call', () => {
   });
 });
 
-it('file patterns agree with regular expressions, and match the name from which they were made', () => {
+it('file patterns agree with regular expressions, and match the name from which they were made', async () => {
   const text = (letters: string) => fc.string({ unit: fc.constantFrom(...letters), maxLength: 6 });
   const agrees = (pattern: string, name: string): boolean =>
     matchesFile(pattern, name) === new RegExp(`^${pattern.replaceAll('*', '.*')}$`).test(name) &&
     matchesFile(patternOfFile(name), name);
-  fc.assert(fc.property(text('a1-*'), text('a1-'), agrees), { seed: 1, numRuns: 2_000 });
+  await fc.assert(fc.property(text('a1-*'), text('a1-'), agrees), { seed: 1, numRuns: 2_000 });
 });

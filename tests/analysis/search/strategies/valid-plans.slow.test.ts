@@ -95,15 +95,15 @@ const FIVE_SECONDS = {
 };
 const names = STRATEGIES.map(({ name }) => name).filter((name) => name !== 'self-model');
 
-it.each(names)('%s gives valid plans for every scenario of handlers', (strategy) => {
+it.each(names)('%s gives valid plans for every scenario of handlers', async (strategy) => {
   const property = fc.property(setups, (setup) => expectValidPlans(withHandlers(setup, strategy), setup.firstSeed));
-  fc.assert(property, { seed: 1, numRuns: 15 * SOAK, endOnFailure: true });
+  await fc.assert(property, { seed: 1, numRuns: 15 * SOAK, endOnFailure: true });
 });
 
 it.each(names.filter((name) => name !== 'twins'))(
   '%s gives valid plans for every scenario of programs',
   async (strategy) => {
-    const property = fc.asyncProperty(setups, (setup) =>
+    const property = fc.property(setups, (setup) =>
       inMacrotask(() => expectValidPlans(withPrograms(setup, strategy), setup.firstSeed)),
     );
     await fc.assert(property, { seed: 1, numRuns: 2 * SOAK, endOnFailure: true, examples: [[FIVE_SECONDS]] });

@@ -65,18 +65,17 @@ describe.each(Object.entries(SYSTEMS))(
       expect([...mismatches(plan, seen, cast), ...syncMismatches(plan, seen, cast)]).toEqual([]);
     };
 
-    it('for every pair of kinds', () => {
+    it('for every pair of kinds', async () => {
       const pairs = kinds.flatMap((first) => kinds.map((second) => [first, second]));
-      pairs.forEach((pair, seed) =>
-        fc.assert(fc.property(plans(pair, cast), obeysLaw), { seed, numRuns: 1, unbiased: true }),
-      );
+      for (const [seed, pair] of pairs.entries())
+        await fc.assert(fc.property(plans(pair, cast), obeysLaw), { seed, numRuns: 1, plugins: [fc.unbiased()] });
     });
 
-    it('for triples, of which most have several outages', () => {
+    it('for triples, of which most have several outages', async () => {
       const outages = fc.constantFrom('crash', 'pause', 'shutdown', 'stop', 'start', 'restart', 'resume', 'upgrade');
       const anyKind = fc.constantFrom(...kinds);
       const triples = fc.tuple(anyKind, fc.oneof(outages, anyKind), outages).filter(isModelled);
-      fc.assert(
+      await fc.assert(
         fc.property(
           triples.chain((triple) => plans(triple, cast)),
           obeysLaw,

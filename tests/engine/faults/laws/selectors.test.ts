@@ -70,9 +70,9 @@ const PLACES = {
   'network.links': (from) => ({ network: { links: [{ from, loss: 1 }] } }),
 };
 
-it.each(Object.entries(PLACES))('a selector means the same in %s', (_, place) => {
+it.each(Object.entries(PLACES))('a selector means the same in %s', async (_, place) => {
   const silencesItsNodes = ([selector, nodes]): void => void expect(silentIn(observe(place(selector)))).toEqual(nodes);
-  fc.assert(fc.property(selectors, silencesItsNodes), { seed: 1, numRuns: 100 });
+  await fc.assert(fc.property(selectors, silencesItsNodes), { seed: 1, numRuns: 100 });
 });
 
 describe('a selector that matches nobody skips its fault', () => {

@@ -17,12 +17,12 @@ import { harOf, type Recorded } from './har-of.js';
 
 const awkward = fc.string({ unit: fc.constantFrom(...'a1`${}\\\'"\n\r\u2028\0%=&/(', '\ud800', 'token', '__proto__') });
 
-it('writes any text as text', () => {
+it('writes any text as text', async () => {
   const property = fc.property(awkward, awkward, (a, b) => {
     const code = literal([{ [a]: b }, joined(a, new Code('1'), b)]);
     expect(JSON.stringify(runInThisContext(code))).toBe(JSON.stringify([{ [a]: b }, `${a}1${b}`]));
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 it.each([
@@ -109,7 +109,7 @@ describe('a recording', () => {
       reply: body,
     });
     await fc.assert(
-      fc.asyncProperty(request, async (one) => void new Script(await codeOf(harOf({}, one, one), file))),
+      fc.property(request, async (one) => void new Script(await codeOf(harOf({}, one, one), file))),
       { seed: 1 },
     );
   });
@@ -145,7 +145,7 @@ describe('an OpenAPI document', () => {
     expect(callCode('send', sampleCall(readApi('/doc', text).endpoints[0]!, filling)).length).toBeLessThan(20_000);
   });
 
-  it('gives valid code, however invalid its schemas are', () => {
+  it('gives valid code, however invalid its schemas are', async () => {
     const keyword = fc.constantFrom(
       ...'type properties items allOf oneOf enum example pattern minLength minItems required $ref'.split(' '),
     );
@@ -155,6 +155,6 @@ describe('an OpenAPI document', () => {
       const text = JSON.stringify({ swagger: '2.0', s: schema, paths: { [`/{${name}}`]: { post: { parameters } } } });
       expect(() => new Script(codeOf(readApi('/doc', text)))).not.toThrow();
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 });

@@ -284,13 +284,13 @@ describe('rules from lines', () => {
 
   it('take no message to the leader for a role', () => expect(rulesOf('Ping to leader: ok')).toBeUndefined());
 
-  it('always match something, and no text breaks a reader', () => {
+  it('always match something, and no text breaks a reader', async () => {
     const word = fc.oneof(
       fc.string(),
       fc.constantFrom('new leader ', 'became leader', ' term 1', '2', ' is leader', "app.get('/a'"),
     );
     const text = fc.array(word).map((words) => words.join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(text, text, (first, second) => {
         expect(rulesOf(first, second)?.matches.join() ?? '').not.toContain('matches 0');
         for (const { path } of routesIn(first)) expect(path).toMatch(/^\/[\w/:.-]*$/);

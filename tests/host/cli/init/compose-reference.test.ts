@@ -194,9 +194,9 @@ function ourView({
   };
 }
 
-it.skipIf(lacksCompose)('reads generated compose files as docker-compose does', () => {
+it.skipIf(lacksCompose)('reads generated compose files as docker-compose does', async () => {
   for (let seed = 1; seed <= PROJECTS; seed++) {
-    const services = fc.sample(service, { seed, numRuns: SERVICES });
+    const services = await fc.sample(service, { seed, numRuns: SERVICES });
     const folder = folderWith(filesOf(services));
     const theirs = original(folder);
     const files = ['compose.yaml', 'compose.override.yaml'].map((file) => join(folder, file));

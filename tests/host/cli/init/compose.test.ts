@@ -224,7 +224,7 @@ it.each([
   expect(derive(projectWith('', { 'compose.yaml': text })).draft.obstacles[0]!.message).toContain(message);
 });
 
-it('reads or refuses any document', () => {
+it('reads or refuses any document', async () => {
   const file = projectWith('', {}).path('compose.yaml');
   const key = fc.constantFrom(
     ...'extends command environment ports volumes deploy replicas networks links target <<'.split(' '),
@@ -238,5 +238,5 @@ it('reads or refuses any document', () => {
       expect(error).toBeInstanceOf(UsageError);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });

@@ -68,7 +68,7 @@ async function derive(file: string, har: string, handle: Handler): Promise<{ cli
 
 it('copies no value of a session request in any language, format or encoding, and still logs in', async () => {
   const file = join(folderWith({}), 'a.har');
-  const property = fc.asyncProperty(story, async (one) => {
+  const property = fc.property(story, async (one) => {
     const rehearsed = new Application(one);
     const { client, notes } = await derive(file, recordingOf(one), (request) => rehearsed.handle(request));
     const written = (client + notes).toLowerCase();

@@ -47,20 +47,20 @@ describe("Docker's reference", () => {
     expect(readDockerfile(text)).toMatchObject({ workdir: '/app/src', entrypoint: ['y'], command: [] });
   });
 
-  it('reads back any value that is quoted', () => {
+  it('reads back any value that is quoted', async () => {
     const law = fc.property(fc.string(), (value) => {
       expect(envOf(`FROM node\nENV A="${value.replaceAll(/["$\\]/g, '\\$&')}"`)).toEqual({ A: value });
     });
-    fc.assert(law, { seed: 1 });
+    await fc.assert(law, { seed: 1 });
   });
 
-  it('survives any text', () => {
+  it('survives any text', async () => {
     const keywords = ['FROM', 'ARG', 'ENV', 'COPY', 'RUN', 'CMD', 'WORKDIR'].map((keyword) => `\n${keyword} `);
     const parts = fc.constantFrom(...keywords, 'a', ' AS a', '=', '$a', '${a', '"', '\\', '<<a', '--from=a ', '["a"]');
     const law = fc.property(fc.array(fc.oneof(parts, parts, fc.string()), { size: 'medium' }), (words) => {
       expect(readDockerfile(`FROM a\n${words.join('')}`)!.workdir).toMatch(/^\//);
     });
-    fc.assert(law, { seed: 1, numRuns: 500 });
+    await fc.assert(law, { seed: 1, numRuns: 500 });
   });
 });
 

@@ -112,10 +112,10 @@ describe.skipIf(lacksGo)('the starter client in Go', { timeout: BUILD_MS }, () =
     expect(text).not.toContain('Watch');
   });
 
-  it('survives any damage to the source', () => {
+  it('survives any damage to the source', async () => {
     const words = STORE['main.go'].split(/(?<=\s)(?=\S)/);
     const damaged = fc.subarray(words, { minLength: words.length - 4 }).map((kept) => kept.join(''));
-    const texts = fc.sample(damaged, { seed: 1, numRuns: 200 });
+    const texts = await fc.sample(damaged, { seed: 1, numRuns: 200 });
     const folder = folderWith(Object.fromEntries(texts.map((text, i) => [`${i}/main.go`, text])));
     const sources = readGoDeclarations(texts.map((_, i) => `${folder}/${i}/main.go`));
     let copied = 0;

@@ -64,7 +64,7 @@ it('finds routes', () => {
   ]);
 });
 
-it('no text breaks a reader of Go', () => {
+it('no text breaks a reader of Go', async () => {
   const parts = fc.constantFrom(
     '\nfunc (a *A) B(',
     '\n}',
@@ -80,5 +80,5 @@ it('no text breaks a reader of Go', () => {
     for (const { path } of goRoutesIn(text)) expect(path).toMatch(/^\//);
     for (const { targets } of goBuildsIn(text)) expect(targets).not.toEqual([]);
   });
-  fc.assert(law, { seed: 1, numRuns: 300 });
+  await fc.assert(law, { seed: 1, numRuns: 300 });
 });

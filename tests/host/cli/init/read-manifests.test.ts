@@ -59,9 +59,9 @@ describe('the compose file', () => {
   it('interpolates as a shell does', () => {
     expect(expand('$A ${A}b ${E-x}|${E:-x} ${N:-${M:-$A}} ${A:+y}${N+y} $$A {} ${N:-')).toBe('a ab |x a y $A {} ${N:-');
   });
-  it('interpolates any text, and restores an escaped one', () => {
+  it('interpolates any text, and restores an escaped one', async () => {
     const texts = fc.string({ unit: fc.constantFrom('$', '${', '}', 'A', ':', '-', '+', '?', '\n') });
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (text) => expand(text).length <= text.length && expand(text.split('$').join('$$')) === text),
       { seed: 1, numRuns: 1000 },
     );
@@ -90,12 +90,12 @@ it('reads a large sample in linear time, and bounds the stubs and the expansion'
   expect(derive(projectWith('', { '.env.example': doubling })).draft.obstacles[0]!.message).toContain('characters');
 });
 
-it('writes any value as text', () => {
+it('writes any value as text', async () => {
   const { draft } = derive(projectWith('', {}));
   const texts = fc.string({
     unit: fc.constantFrom('\n', ': ', ' #', '*', '&', '"', "'", '0', 'e', 'true', '\t', '[', ' '),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (value) => {
       draft.set('A', value);
       expect(parse(scenarioText(draft))).toMatchObject({ env: { A: value } });

@@ -110,11 +110,11 @@ test('a line exports nothing, expands patterns and has utilities', async () => {
   expect(printed(await runPrograms({}, setup))).toEqual(['|set.cjs', '0']);
 });
 
-test('any line is accepted or rejected with a reason', () => {
+test('any line is accepted or rejected with a reason', async () => {
   const scenario = scenarioFile();
   const words = 'node npm yarn npx nodemon env sh cd exec run start constructor . -r -e -c -- --prefix --config A=1 &&';
   const unit = fc.constantFrom(...words.split(' ').map((word) => `${word} `), ...'"\'$(){}<>|;\\`\0'.split(''));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit }), (line) => whyNoCommand(line, scenario) !== ''),
     { seed: 1, numRuns: 500 },
   );

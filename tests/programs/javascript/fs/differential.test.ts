@@ -86,7 +86,7 @@ const SETUP: Call[] = [
 ];
 
 test.runIf(process.platform === 'linux')('generated calls give the same results as on the real disk', async () => {
-  const samples = fc.sample(fc.array(anyCall, { minLength: 40, maxLength: 40 }), { seed: 1, numRuns: 80 });
+  const samples = await fc.sample(fc.array(anyCall, { minLength: 40, maxLength: 40 }), { seed: 1, numRuns: 80 });
   const sequences = samples.map((calls) => [...SETUP, ...calls]);
   const run = await runPrograms(
     {

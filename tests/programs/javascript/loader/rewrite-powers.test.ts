@@ -25,7 +25,7 @@ const { expression } = fc.letrec((tie) => ({
   ),
 }));
 
-test('rewritten code has no operator left, and keeps its result and its lines', () => {
+test('rewritten code has no operator left, and keeps its result and its lines', async () => {
   const keepsMeaning = (text) => {
     const code = `let x = 1.1; const box = { y: 0.9 }; const result = ${text}; return [result, x, box.y];`;
     const rewritten = rewritePowers('main.js', code);
@@ -33,7 +33,7 @@ test('rewritten code has no operator left, and keeps its result and its lines', 
     expect(rewritten.split('\n')).toHaveLength(code.split('\n').length);
     expect(rewritten.replaceAll(/\/\*.*?\*\/|\/\/.*/g, '')).not.toContain('**');
   };
-  fc.assert(fc.property(expression, keepsMeaning), { seed: 1, numRuns: 500 });
+  await fc.assert(fc.property(expression, keepsMeaning), { seed: 1, numRuns: 500 });
 });
 
 test('a statement without a semicolon does not become a call', () => {

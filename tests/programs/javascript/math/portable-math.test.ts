@@ -23,10 +23,10 @@ const argument = fc.oneof(
   ordinary.map((x) => x * 2e6),
 );
 
-test.each(Object.keys(portable))('%s agrees with V8 except in the last bits', (name) => {
+test.each(Object.keys(portable))('%s agrees with V8 except in the last bits', async (name) => {
   const examples = SPECIAL.flatMap((x) => SPECIAL.map((y) => [x, y]));
   const agrees = (x: number, y: number): boolean => ulpsBetween(portable[name](x, y), Math[name](x, y)) <= ULPS_MAX;
-  fc.assert(fc.property(argument, argument, agrees), {
+  await fc.assert(fc.property(argument, argument, agrees), {
     seed: 1,
     numRuns: 3000 * Number(process.env.SOAK ?? 1),
     examples,

@@ -94,7 +94,7 @@ describe('DNS', () => {
     expect(printed(run)).toEqual([expected]);
   });
 
-  test('a damaged answer gives records or an error code', () => {
+  test('a damaged answer gives records or an error code', async () => {
     const answer = answerTo(encodeQuery(1, 'db.test', 'ANY')!);
     const damage = fc.array(fc.tuple(fc.nat(answer.length - 1), fc.oneof(fc.nat(255), fc.constant(0xc0))));
     const property = fc.property(damage, fc.nat(3), (changes, cut) => {
@@ -103,7 +103,7 @@ describe('DNS', () => {
       const result = decodeAnswer(damaged);
       return Array.isArray(result) || /^E[A-Z]+$/.test(result);
     });
-    fc.assert(property, { seed: 1, numRuns: 1000 });
+    await fc.assert(property, { seed: 1, numRuns: 1000 });
     expect(decodeAnswer(answer.subarray(0, -1))).toBe('EBADRESP');
   });
 });

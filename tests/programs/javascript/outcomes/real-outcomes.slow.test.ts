@@ -74,7 +74,7 @@ function neverSimulated(pair: Pair, outcomes: readonly string[], seedsMax = SEED
 
 describe.runIf(process.platform === 'linux')('an outcome of two concurrent operations on real Node', () => {
   test('occurs for some seed', { timeout: 300_000 * SOAK }, async () => {
-    const pairs = fc.sample(anyPair, { seed: SOAK, numRuns: PAIRS });
+    const pairs = await fc.sample(anyPair, { seed: SOAK, numRuns: PAIRS });
     const real = realOutcomes(pairs, REAL_TRIALS);
     // Pairs with a single outcome would show nothing.
     expect(real.filter((outcomes) => outcomes.length > 1).length).toBeGreaterThan(PAIRS / 10);

@@ -84,13 +84,13 @@ describe('sequence numbers in other fields', () => {
   });
 });
 
-it('any rows equal themselves in another order, and differ from fewer rows', () => {
+it('any rows equal themselves in another order, and differ from fewer rows', async () => {
   const holds = (values) => {
     const rows = values.map((value) => ({ n: 1, value }));
     const compare = (others) => compareOutcomes([table('t', rows)], [table('t', others)], new FieldRules([]));
     return compare(rows.toReversed()) === null && compare(rows.slice(1)) !== null;
   };
-  fc.assert(fc.property(fc.array(fc.oneof(fc.jsonValue(), fc.json()), { minLength: 1 }), holds), { seed: 1 });
+  await fc.assert(fc.property(fc.array(fc.oneof(fc.jsonValue(), fc.json()), { minLength: 1 }), holds), { seed: 1 });
 });
 
 it('knows the time at which the runtime starts its clocks', () => {

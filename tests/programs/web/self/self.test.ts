@@ -8,6 +8,7 @@ import { whyCampaignUndecided } from '../../../../analysis/search/fuzz/check-tal
 import { scenarioOf } from '../../programs.js';
 import { runs } from '../../../../host/api/fast-check.js';
 import { expectFixed, expectHoldsAsync } from '../../../../host/api/testing.js';
+import { checkProperty } from '../../../check-property.js';
 
 const CLIENT = `const call = (name) => async ({ value = 0 }, { host }) => {
   const response = await fetch(\`http://\${host}/\${name}/\${value}\`);
@@ -444,7 +445,10 @@ it('agrees with the checker that knows the model, on generated counters', async 
   const operation = fc.tuple(fc.constantFrom('add', 'add', 'read'), fc.integer({ min: 0, max: 6_000 }));
   const cases = fc.tuple(fc.constantFrom(...adds), fc.nat(3), fc.array(operation, { minLength: 2, maxLength: 3 }));
   const verdicts = new Set();
-  for (const [add, lock, operations] of fc.sample(cases, { seed: 1, numRuns: 12 * Number(process.env['SOAK'] ?? 1) })) {
+  for (const [add, lock, operations] of await fc.sample(cases, {
+    seed: 1,
+    numRuns: 12 * Number(process.env['SOAK'] ?? 1),
+  })) {
     const guarded = (code) => (lock === 0 ? `return locked(async () => { ${code} })` : code);
     const script = [...operations, ['read', 500_000]].map(([request, at], i) => ({
       at: 1e6 + at,
@@ -469,8 +473,8 @@ it('agrees with the checker that knows the model, on generated counters', async 
 it('checks the runs that fast-check generates', async () => {
   const check = (code) => {
     const scenario = service(server(code), {}, { swarm: { families: ['pause', 'link'] } });
-    const property = fc.asyncProperty(runs(scenario), (run) => expectHoldsAsync(scenario, run));
-    return fc.check(property, { seed: 1, numRuns: 25, endOnFailure: true });
+    const property = fc.property(runs(scenario), (run) => expectHoldsAsync(scenario, run));
+    return checkProperty(property, { seed: 1, numRuns: 25, endOnFailure: true });
   };
   expect(String((await check(RACY)).errorInstance)).toContain('corrupted state in add + add');
   expect((await check('set("n", get("n") + value);')).errorInstance).toBeNull();

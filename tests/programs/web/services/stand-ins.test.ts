@@ -85,7 +85,7 @@ describe.skipIf(lacksPackages)('the SMTP stand-in, with nodemailer,', () => {
   });
 });
 
-it('an SMTP session does not depend on the division of its input', () => {
+it('an SMTP session does not depend on the division of its input', async () => {
   const words = ['EHLO a', 'AUTH LOGIN', 'MAIL FROM:<a>\r\nRCPT TO:<b>\r\nDATA', 'DATA', 'RCPT', '.', '..', 'QUIT'];
   const outcome = (chunks) => {
     const emails = [];
@@ -95,7 +95,7 @@ it('an SMTP session does not depend on the division of its input', () => {
   const texts = fc
     .array(fc.oneof(fc.constantFrom(...words), fc.string()), { size: 'medium' })
     .map((lines) => lines.join('\r\n'));
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => void expect(outcome(text.split(''))).toEqual(outcome([text]))),
     { seed: 1 },
   );

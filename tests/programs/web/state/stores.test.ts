@@ -119,7 +119,7 @@ describe('SQLite', () => {
     expect(restored).toEqual([false, true, true]);
   });
 
-  it('survives damaged logs and journals', () => {
+  it('survives damaged logs and journals', async () => {
     const bytes = (start: string) =>
       fc
         .array(fc.constantFrom(0, 0, 0, 8, 255), { maxLength: 200, size: 'max' })
@@ -128,8 +128,8 @@ describe('SQLite', () => {
       bytes(''),
       bytes('377f0682'),
       bytes('d9d505f920a163d7'),
-      (...files) => committedImage(...files).length <= 400,
+      (database, log, journal) => committedImage(database, log, journal).length <= 400,
     );
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    await fc.assert(property, { seed: 1, numRuns: 300 });
   });
 });

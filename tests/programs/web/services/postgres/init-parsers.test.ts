@@ -93,7 +93,7 @@ test.each([
   expect(() => outputOf(text)).toThrow('a:2: ');
 });
 
-function fuzz(pieces: string, parse: (text: string) => void): void {
+async function fuzz(pieces: string, parse: (text: string) => void): Promise<void> {
   const texts = fc.array(fc.constantFrom(' ', '\n', ...pieces.split(',')), { maxLength: 14 });
   const property = fc.property(texts, (parts) => {
     try {
@@ -102,18 +102,19 @@ function fuzz(pieces: string, parse: (text: string) => void): void {
       if (!(error instanceof UsageError) || !/a:\d+: /.test(error.message)) throw error;
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 1000 });
+  await fc.assert(property, { seed: 1, numRuns: 1000 });
 }
 
-test('any shell script ends, or is an error with a line', () => {
+test('any shell script ends, or is an error with a line', async () => {
   const base = folderWith({});
-  fuzz('echo ,a,a=,$,${,$(,),},{ ,a() ,",\',`,\\,<<,>,|,&,;,#,if ,then ,fi,for a in ,do ,done,:-,*,[ , ],\r', (text) =>
-    new ScriptRun({ file: join(base, 'a'), line: 1, text }, { base, env: {} }).run([]),
+  await fuzz(
+    'echo ,a,a=,$,${,$(,),},{ ,a() ,",\',`,\\,<<,>,|,&,;,#,if ,then ,fi,for a in ,do ,done,:-,*,[ , ],\r',
+    (text) => new ScriptRun({ file: join(base, 'a'), line: 1, text }, { base, env: {} }).run([]),
   );
 });
 
-test('any script of psql is scanned to its end, or is an error with a line', () => {
-  fuzz('\\,\\set ,\\copy,\\.,:,a,{?a},\',",`,$$,;,(,/*,--,\r', (text) => {
+test('any script of psql is scanned to its end, or is an error with a line', async () => {
+  await fuzz('\\,\\set ,\\copy,\\.,:,a,{?a},\',",`,$$,;,(,/*,--,\r', (text) => {
     const host = { variables: new Map([['a', '']]), isActive: () => true, substitute: () => '' };
     const scanner = new PsqlScanner({ file: 'a', line: 1, text }, host);
     for (let count = 0; scanner.next() !== undefined; count++) expect(count).toBeLessThan(text.length);

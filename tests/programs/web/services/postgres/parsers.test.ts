@@ -32,7 +32,7 @@ describe('the settings of replication', () => {
       expect(parseConnectionInfo(text)).toEqual({ host: 'db2', port: 5, applicationName: 'x' });
   });
 
-  test('never reach the real server, whatever their values', () => {
+  test('never reach the real server, whatever their values', async () => {
     const unit = fc.constantFrom(...'any |first |1|0|(|)|,|"|*|a| |host=|port=|postgres://|:|@|s|-|\\'.split('|'), "'");
     const name = fc.constantFrom('primary_conninfo', 'synchronous_standby_names', 'wal_sender_timeout', 'fsync');
     const property = fc.property(name, fc.string({ unit }), fc.boolean(), (one, value, isQuoted) => {
@@ -40,13 +40,13 @@ describe('the settings of replication', () => {
       const { refusal, rewritten } = withServerSettings(given!);
       return refusal !== undefined || rewritten.startsWith(`alter system set splitbrain.${one} = E'`);
     });
-    fc.assert(property, { seed: 1, numRuns: 500 });
+    await fc.assert(property, { seed: 1, numRuns: 500 });
   });
 });
 
-test('any bytes can be read as WAL records', () => {
+test('any bytes can be read as WAL records', async () => {
   const bytes = fc.array(fc.constantFrom(0, 0, 0, 1, 3, 10, 128, 255), { size: 'large' });
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, (one) => void new WritingTransactions().read(Buffer.from(one))),
     { seed: 1, numRuns: 500 },
   );
@@ -96,7 +96,7 @@ describe('rewriting', () => {
     ['explain (analyze false) select * from t tablesample system (1) repeatable (1)', undefined],
   ])('refusal of %s', (sql, what) => expect(rewrite(sql).statements[0]!.refusal?.what).toBe(what));
 
-  test('any input is divided without loss, and is unchanged unless it names the clock or a timeout', () => {
+  test('any input is divided without loss, and is unchanged unless it names the clock or a timeout', async () => {
     const pieces = [
       "'",
       '"',
@@ -119,15 +119,15 @@ describe('rewriting', () => {
     ];
     const sqlOf = (...more: string[]) =>
       fc.array(fc.constantFrom(...pieces, ...more), { size: 'medium' }).map((parts) => parts.join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(sqlOf(), (sql) => rewrite(sql).sql === sql),
       { seed: 1, numRuns: 300 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(sqlOf(), (value) => tokensOf(literal(value)).length === 1),
       { seed: 1, numRuns: 300 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(sqlOf(' current_date', 'lock_timeout ', "'now'", '::date', 'execute '), (sql) =>
         rewrite(sql).statements.every(({ start, text }) => sql.startsWith(text, start)),
       ),
@@ -192,7 +192,7 @@ describe('the wire format', () => {
     ]);
   });
 
-  test('messages with any content are labelled, and are read however the stream is divided', () => {
+  test('messages with any content are labelled, and are read however the stream is divided', async () => {
     const property = fc.property(messages, fc.integer({ min: 1, max: 9 }), (sent, size) => {
       const [send, reader, bytes, received] = [connection(), new MessageReader(), encode(sent), [] as unknown[]];
       send(0, STARTUP);
@@ -205,7 +205,7 @@ describe('the wire format', () => {
       }
       expect(received).toEqual(sent);
     });
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    await fc.assert(property, { seed: 1, numRuns: 300 });
   });
 });
 

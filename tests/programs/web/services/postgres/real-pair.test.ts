@@ -126,10 +126,10 @@ const STEPS = [
   INSERT,
   'crash, held',
   'crash, detached',
-  ...fc.sample(fc.noBias(fc.constantFrom(INSERT, INSERT, INSERT, 'checkpoint', 'truncate other', ...RESTARTS)), {
+  ...(await fc.sample(fc.noBias(fc.constantFrom(INSERT, INSERT, INSERT, 'checkpoint', 'truncate other', ...RESTARTS)), {
     seed: 1,
     numRuns: Number(process.env['SPLITBRAIN_TEST_STANDBY_STEPS'] ?? 6),
-  }),
+  })),
   'stop, held',
   'crash, connected',
 ];

@@ -140,7 +140,7 @@ describe('the append-only file', () => {
   });
 });
 
-it('replays exactly the complete records of any prefix, and ends on any damaged file', () => {
+it('replays exactly the complete records of any prefix, and ends on any damaged file', async () => {
   const records = [1, 22, 333].map((n) => ['REPLICATE', String(n), encode(['set', 'key', 'x'.repeat(n)])]);
   const file = records.map((record) => encode(record)).join('');
   const property = fc.property(fc.nat(file.length), fc.nat(7), (offset, bit) => {
@@ -156,5 +156,5 @@ it('replays exactly the complete records of any prefix, and ends on any damaged 
       expect(String(error)).toMatch(/record|Protocol error/);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });

@@ -8,6 +8,7 @@ import { Comparison, type Step } from './compare.js';
 import type { Parsed } from './local-server.js';
 import { lacksRedis, openRealServer, type RealServer } from './real-server.js';
 import { arithmeticScripts, SCRIPTS } from './scripts.js';
+import { checkProperty } from '../../../../check-property.js';
 
 /** The number of sequences for each group of commands. Set the variable for a larger sample. */
 const numRuns = Number(process.env['SPLITBRAIN_TEST_REDIS_RUNS'] ?? 6);
@@ -33,7 +34,7 @@ describe.skipIf(lacksRedis())('compared with redis-server 7.0', { timeout: 300_0
     async (_name, templates) => {
       const before = comparison.count;
       await fc.assert(
-        fc.asyncProperty(sequencesOf(templates), (steps) => comparison.run(steps)),
+        fc.property(sequencesOf(templates), (steps) => comparison.run(steps)),
         { seed: 1, numRuns },
       );
       expect(comparison.count - before).toBeGreaterThan(40 * numRuns);
@@ -83,7 +84,7 @@ describe.skipIf(lacksRedis())('compared with redis-server 7.0', { timeout: 300_0
     const fragment = fc.constantFrom(...'*$-12 "\'\\x\xff\v\t\r\n', 'echo ', '\r\n', '*2\r\n$4\r\necho\r\n', '$1\r\n');
     const inputs = fc.array(fragment, { maxLength: 12 }).map((parts) => `${parts.join('')}\r\n`);
     await fc.assert(
-      fc.asyncProperty(inputs, (bytes) => comparison.run([[0, bytes]])),
+      fc.property(inputs, (bytes) => comparison.run([[0, bytes]])),
       { seed: 1, numRuns: 5 * numRuns },
     );
   });
@@ -94,7 +95,7 @@ describe.skipIf(lacksRedis())('compared with redis-server 7.0', { timeout: 300_0
   });
 
   it('computes and formats numbers in scripts as doubles', async () => {
-    const scripts = fc.sample(arithmeticScripts, { seed: 1, numRuns: 15 * numRuns });
+    const scripts = await fc.sample(arithmeticScripts, { seed: 1, numRuns: 15 * numRuns });
     await comparison.run(scripts.map((script) => [0, ['eval', script, '0', TIMESTAMP]]));
   });
 
@@ -146,8 +147,8 @@ describe.skipIf(lacksRedis())('compared with redis-server 7.0', { timeout: 300_0
   it.each(planted)('catches %s', async (_fault, group, name, plant) => {
     const all = [...allCommands().byName.values()];
     const faulty = new CommandTable(all.map((one) => (one.name === name ? { ...one, run: plant(one) } : one)));
-    const property = fc.asyncProperty(sequencesOf(TEMPLATES[group]), (steps) => comparison.run(steps, faulty));
-    const { errorInstance } = await fc.check(property, { seed: 1, numRuns: 50, endOnFailure: true });
+    const property = fc.property(sequencesOf(TEMPLATES[group]), (steps) => comparison.run(steps, faulty));
+    const { errorInstance } = await checkProperty(property, { seed: 1, numRuns: 50, endOnFailure: true });
     expect(errorInstance).toMatchObject({ code: 'ERR_ASSERTION' });
   });
 });

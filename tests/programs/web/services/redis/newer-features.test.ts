@@ -98,14 +98,15 @@ const NOT_SENT =
   /^(shutdown|save|bgsave|replicaof|slaveof|psync|wait|quit|reset|multi|hello|auth|[ps]?(un)?subscribe|cluster\|(meet|replicate|failover|migrat.*))$/;
 
 /** Returns commands that follow the syntax of each command and subcommand. */
-function generate(commands: Record<string, Docs>): string[][] {
-  return Object.entries(commands).flatMap(([name, docs]) => {
+async function generate(commands: Record<string, Docs>): Promise<string[][]> {
+  const lists = Object.entries(commands).map(async ([name, docs]) => {
     if (docs.subcommands !== undefined) return generate(docs.subcommands);
     if (NOT_SENT.test(name)) return [];
     const key = name.includes('z') ? 'z1' : (KEYS[docs.group!] ?? 's1');
-    const samples = fc.sample(fc.noBias(wordsOf(docs, key)), { seed: 1, numRuns });
+    const samples = await fc.sample(fc.noBias(wordsOf(docs, key)), { seed: 1, numRuns });
     return [...new Set(samples.map((args) => [...name.split('|'), ...args].join(' ')))].map((line) => line.split(' '));
   });
+  return (await Promise.all(lists)).flat();
 }
 
 const isError = (reply: Parsed): boolean => (typeof reply === 'string' ? reply.startsWith('-') : reply.some(isError));
@@ -125,7 +126,7 @@ describe.skipIf(lacksServers)('compared with current servers', NIGHTLY, () => {
     onTestFinished(() => real.stop());
     const reader = (await real.start()).connect();
     await reader.call('hello', '3');
-    const commands = generate(
+    const commands = await generate(
       plain(await reader.call('command', 'docs', ...(only ? [only] : []))) as Record<string, Docs>,
     );
     const parameters = Object.entries(plain(await reader.call('config', 'get', only ?? '*')) as Record<string, string>);

@@ -21,9 +21,9 @@ const sizes = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1 });
 const fragment = fc.constantFrom(...'*$-012 "\'\\xa\0\xff\v\r\n', '\r\n', '*1\r\n', '*2\r\n', '$1\r\n', '$0\r\n');
 const bytes = fc.array(fragment, { maxLength: 30, size: 'max' }).map((parts) => parts.join(''));
 
-it('reads back any commands, however the bytes are split', () => {
+it('reads back any commands, however the bytes are split', async () => {
   const commands = fc.array(fc.array(bytes, { minLength: 1, maxLength: 4 }), { maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(commands, sizes, (sent, pieces) => {
       expect(parse(sent.map((words) => encode(words)).join(''), pieces)).toEqual(sent);
     }),
@@ -31,8 +31,8 @@ it('reads back any commands, however the bytes are split', () => {
   );
 });
 
-it('turns arbitrary bytes into commands or a protocol error, however they are split', () => {
-  fc.assert(
+it('turns arbitrary bytes into commands or a protocol error, however they are split', async () => {
+  await fc.assert(
     fc.property(bytes, sizes, (input, pieces) => {
       const results = parse(input);
       expect(parse(input, pieces)).toEqual(results);

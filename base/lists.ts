@@ -1,5 +1,5 @@
-// Node 20 runs `flat`, `flatMap` and `Array.from` in its runtime, item by item. These functions are about ten times as
-// fast, and replace them in code that every run of a campaign uses.
+// V8 runs `flat`, `flatMap` and `Array.from` in its runtime, item by item. These functions are two to ten times as fast,
+// and replace them in code that every run of a campaign uses.
 
 /** Like `lists.flat()`. */
 export function flattened<Item>(lists: readonly (readonly Item[])[]): Item[] {

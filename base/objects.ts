@@ -11,14 +11,6 @@ export function isRecord(value: unknown): value is UnknownRecord {
   return isObject(value) && !Array.isArray(value);
 }
 
-/**
- * Like `{ ...base, ...fields }`, for objects without a key `__proto__`. On Node 20, a literal that begins with a spread
- * and adds a key gets a new hidden class each time, which slows down all code that reads the object.
- */
-export function extended<Base extends object, const Fields extends object>(base: Base, fields: Fields): Base & Fields {
-  return Object.assign({}, base, fields);
-}
-
 export function isStrings(value: unknown): value is readonly string[] {
   return Array.isArray(value) && value.every((item) => typeof item === 'string');
 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Runs a property as `fc.assert` does, but returns the details of the run, even if it has failed. */
 export async function checkProperty<Values>(

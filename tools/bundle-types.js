@@ -72,6 +72,10 @@ await build({
   external: (id) => !id.startsWith('.') && !isAbsolute(id) && id !== 'zod',
   plugins: [dts({ dtsOnly: true, tsconfig: false }), restoreExportLists],
   logLevel: 'warn',
+  // The plugin cannot read the types of zod's translations, which no published type uses.
+  onLog(level, log, report) {
+    if (!/zod.v4.locales/.test(log.message)) report(level, log);
+  },
   checks: { bundlerTimings: false },
   output: {
     dir: 'dist/types',

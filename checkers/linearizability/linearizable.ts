@@ -1,4 +1,3 @@
-import { extended } from '../../base/objects.js';
 import type { History } from '../../engine/history.js';
 import { merged } from '../history/merged.js';
 import { operationsFrom, operationsOf, pairingOf, type Operation } from '../history/operation.js';
@@ -71,7 +70,7 @@ export function linearizable(history: History, model: AnyModel, options: CheckOp
   if (confirmed !== undefined) return confirmed;
   const checkWith = (watched: AnyModel, limits: CheckOptions): LinearizabilityResult =>
     checkKeys(viewed, watched, limits);
-  const given = extended(options, { evidence: options.evidence === true });
+  const given = { ...options, evidence: options.evidence === true };
   return withRealOperations(model, (watched) => withFewestStates(watched, viewed.length, given, checkWith));
 }
 

@@ -1,4 +1,3 @@
-import { extended } from '../../base/objects.js';
 import type { DataCheckpoint, Clients, Reply } from '../clients/clients.js';
 import type { PartySilence, UnknownOutcome } from '../clients/operation-ledger.js';
 import type { RecoveryClients } from '../clients/recovery-clients.js';
@@ -101,14 +100,15 @@ export class Aftermath {
   trouble(): Trouble {
     const { kernel, clients, faults, os } = this.system;
     const { ledger } = clients.seen;
-    return extended(os?.trouble() ?? NO_TROUBLE, {
+    return {
+      ...(os?.trouble() ?? NO_TROUBLE),
       now: kernel.now,
       faults: faults.periods.list(),
       unknown: ledger.unknown,
       settledAt: ledger.settledAt,
       silences: ledger.silences((node) => isSparedByFaults(kernel, node)),
       open: clients.openOperations(),
-    });
+    };
   }
 
   /** The number of events since the end of the run. */

@@ -70,8 +70,7 @@ export class HeldRun {
   /** Applies an action, and handles the events that it causes at the same instant. */
   act(action: HandAction): void {
     if (this.isOver) return;
-    // On Node 20, a spread that another field follows makes a new hidden class each time.
-    const intervention = Object.assign({}, action, { afterTime: this.now });
+    const intervention = { ...action, afterTime: this.now };
     this.interventions.push(intervention);
     this.onStep?.(this.interventions);
     this.driver.guarded(() => {

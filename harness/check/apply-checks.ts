@@ -1,5 +1,4 @@
 import { flattened } from '../../base/lists.js';
-import { extended } from '../../base/objects.js';
 import { hasUnrepairedFault } from '../faults/unrepaired-faults.js';
 import type { RunResult, Violation } from '../../engine/index.js';
 import { isComposed } from '../../engine/layout/parts-of.js';
@@ -34,7 +33,7 @@ export function applyChecks(
   const scenario = withEnvironment(general, options);
   const run = finishedRun(scenario, options, result, watch, explored);
   const checks = scenario.history === 'measured' ? [] : checksOf(general);
-  const results = checks.map((check) => extended(check.judge(run), { stage: check.stage }));
+  const results = checks.map((check) => ({ ...check.judge(run), stage: check.stage }));
   const { judgement, boundaries, properties, progress } = detailsOf(results);
   const asked = namesOfChecks(general).filter((name) => name !== 'progress' || progress?.unjudged === null);
   const online = watch?.findings(result.violations, asked) ?? null;

@@ -1,4 +1,3 @@
-import { extended } from '../../base/objects.js';
 import { HistoryError, operationsOf } from '../../checkers/index.js';
 import { UsageError, type History, type HistoryEvent } from '../../engine/index.js';
 import { withFields } from '../../engine/run-result.js';
@@ -123,6 +122,6 @@ export function withHistory(run: FinishedRun, history: History): FinishedRun {
 /** Returns a copy of a run in which every operation of the workload timed out. */
 export function withNothingServed(run: FinishedRun): FinishedRun {
   const timedOut = ({ reply: _, isAnswer: __, ...event }: HistoryEvent): HistoryEvent =>
-    event.type === 'invoke' ? event : extended(event, { type: 'info', error: 'timeout' });
+    event.type === 'invoke' ? event : { ...event, type: 'info', error: 'timeout' };
   return withHistory(run, run.workload.history.map(timedOut));
 }

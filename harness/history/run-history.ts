@@ -1,4 +1,3 @@
-import { extended } from '../../base/objects.js';
 import type { Judgement } from '../../checkers/index.js';
 import type { History, Micros, ProcessId, RunResult } from '../../engine/index.js';
 import { US_PER_SECOND } from '../../engine/time.js';
@@ -62,7 +61,7 @@ export function judgeWhenSettled(
   options: JudgeOptions,
 ): { readonly judgement: Judgement | null; readonly settling: SettlingFacts } {
   const judged = (settling: SettlingFacts, stepsMax?: number): ReturnType<typeof judgeWhenSettled> => ({
-    judgement: check.judge(history, extended(options, { stepsMax, ...settling })),
+    judgement: check.judge(history, { ...options, stepsMax, ...settling }),
     settling,
   });
   if (backloggedPart(check, whole, result) !== undefined) return judged({ settledAt: Infinity });

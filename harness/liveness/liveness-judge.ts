@@ -1,4 +1,3 @@
-import { extended } from '../../base/objects.js';
 import { isServed } from '../../engine/operations/is-served.js';
 import type { Aftermath, ContinuationOptions, Steering } from '../../engine/control/aftermath.js';
 import { seconds, type HistoryEvent, type Micros, type RunResult } from '../../engine/index.js';
@@ -80,7 +79,7 @@ export class LivenessJudge {
     const { aftermath } = this;
     if (now - this.moment.start > this.limit) this.deliveries ??= aftermath.countDeliveries();
     const horizon = Math.max(this.moment.horizon, aftermath.longestTimer() + this.limit);
-    const moment = extended(this.moment, { now, horizon, lagging: aftermath.lagging() });
+    const moment = { ...this.moment, now, horizon, lagging: aftermath.lagging() };
     this.open = this.followed.filter((subject) => subject.poll(moment));
     const idleTime = aftermath.laterEvents < IDLE.events ? Math.max(horizon, IDLE.duration) : horizon;
     const mayRest = moment.probingSince === Infinity && now - moment.start < idleTime;

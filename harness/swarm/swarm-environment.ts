@@ -1,4 +1,3 @@
-import { extended } from '../../base/objects.js';
 import type { OptionsToTry, Plain } from '../../engine/index.js';
 import { areCounted } from '../../engine/layout/node-names.js';
 import { protocolOfNode } from '../../engine/layout/parts-of.js';
@@ -99,15 +98,16 @@ function withSharedSettings(scenario: Scenario, environment: Environment): Scena
   if (problems.length > 0) throw new ScenarioError(scenario.name, problems);
   const resized = parts && resizedSystem(scenario, parts);
   if (resized !== undefined && 'problems' in resized) throw new ScenarioError(scenario.name, resized.problems);
-  return extended(scenario, {
+  return {
+    ...scenario,
     ...resized,
     ...(nodes === undefined ? {} : { nodes: withNodeCount(scenario.nodes, nodes) }),
     ...(options === undefined ? {} : { options: { ...scenario.options, ...options } }),
-    ...(clients && scenario.clients && { clients: extended(scenario.clients, clients) }),
+    ...(clients && scenario.clients && { clients: { ...scenario.clients, ...clients } }),
     ...(clocks && { clocks: { ...scenario.clocks, ...clocks } }),
     ...(survivable && { survivable }),
     ...(until !== undefined && { until }),
-  });
+  };
 }
 
 /** The options of a node that the cluster has lost by shrinking are left out. */
@@ -120,7 +120,7 @@ function withNodeOptions(scenario: Scenario, added: NodeOptions): Scenario {
     if (problems.length > 0) throw new ScenarioError(scenario.name, problems);
     nodeOptions[node] = own;
   }
-  return extended(scenario, { nodeOptions });
+  return { ...scenario, nodeOptions };
 }
 
 /** A smaller cluster has the first of the scenario's nodes. */

@@ -1,4 +1,3 @@
-import { extended } from '../../base/objects.js';
 import type { RecordedViolation, Violation } from '../../engine/index.js';
 import { isElectionRule } from '../../engine/programs/election-rules.js';
 import { optional } from '../check/coverage.js';
@@ -22,7 +21,7 @@ export function decide(collected: RunEvidence, policy: Policy = {}): ScenarioRun
     return { ...run, verdict: 'violation', undecided: null, expected };
   }
   const isDecided = run.undecided === null;
-  return extended(run, { verdict: isDecided ? 'ok' : 'undecided', expected: isDecided && sought === undefined });
+  return { ...run, verdict: isDecided ? 'ok' : 'undecided', expected: isDecided && sought === undefined };
 }
 
 /** Decides a run again, after a repetition has shown a further violation. That one names the failure. */

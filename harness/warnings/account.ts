@@ -1,4 +1,3 @@
-import { extended } from '../../base/objects.js';
 import { MEASURED_UNKNOWN_MAX } from '../../engine/clients/operation-ledger.js';
 import type { Violation } from '../../engine/index.js';
 import { isElectionRule } from '../../engine/programs/election-rules.js';
@@ -86,15 +85,16 @@ function accountForWork(ended: EndedRun): RunEvidence {
   const warnings = isTalking ? merged(accounts.warnings, findChatter(ended)) : accounts.warnings;
   const judged = excuseBlockedClients(ended, liveness);
   const mayFail = failsIfStuck && judged.violations.length === 0;
-  return extended(judged, {
-    ...(mayFail && { defects: findDefects(extended(ended, { run: judged }), warnings, liveness, findings) }),
+  return {
+    ...judged,
+    ...(mayFail && { defects: findDefects({ ...ended, run: judged }, warnings, liveness, findings) }),
     ...accounts,
     ...(liveness.traffic && { stallTraffic: liveness.traffic }),
     warnings,
     result: aftermath.result,
     violations: judged.violations.map((violation) => (violation === first ? { ...first, ...diagnosis } : violation)),
     coverage: [...judged.coverage, ...accounts.coverage, ...livenessLimits(judged, liveness)],
-  });
+  };
 }
 
 function isWorthFollowing({ run, options }: EndedRun): boolean {

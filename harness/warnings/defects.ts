@@ -1,4 +1,3 @@
-import { extended } from '../../base/objects.js';
 import type { PartySilence } from '../../engine/clients/operation-ledger.js';
 import type { Micros, RunResult, Violation } from '../../engine/index.js';
 import { isServed, TIMED_OUT } from '../../engine/operations/is-served.js';
@@ -45,7 +44,7 @@ export function findDefects(
   const unanswered =
     findings === undefined || findings.outstanding.hasActiveFault
       ? []
-      : waitsIn(warnings, extended(findings, { repetitions }));
+      : waitsIn(warnings, { ...findings, repetitions });
   const chatter = warnings.filter(({ kind }) => kind === 'chatter').map(asViolation);
   // A hang has a source line, and so says more, unless the scenario has asked for `progress` by name.
   const ofService = run.scenario.progress === undefined ? [unanswered, stuck] : [stuck, unanswered];

@@ -1,4 +1,3 @@
-import { extended } from '../../base/objects.js';
 import type { Aftermath, Continuation, Steering } from '../../engine/control/aftermath.js';
 import { seconds, type Micros, type ObservedEvent, type Observer } from '../../engine/index.js';
 import type { Wait } from '../../engine/programs/wait.js';
@@ -124,7 +123,8 @@ function continueOnce(
   const later = isOver ? atEnd : (impossible ?? aftermath.continue(steer, { ...judge.options, observer }));
   const isCutShort =
     (later.violation ?? later.obstacle) !== undefined || later.trouble.now - outstanding.end < CONCLUSIVE_MIN;
-  return extended(later, {
+  return {
+    ...later,
     atEnd: atEnd.trouble,
     run,
     outstanding,
@@ -133,5 +133,5 @@ function continueOnce(
     locate,
     isConclusive: !isCutShort || isSettled(atEnd) || isSettled(later),
     steady,
-  });
+  };
 }

@@ -1,6 +1,6 @@
 import { cpSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { cellOf, fuzzArguments, judge, runCells } from '../../bench/matrix/cells.js';
 import { DEFECTS } from '../../bench/matrix/defects.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /*
  * Generates random plain data, and random programs that read and modify it with the built-in methods of arrays,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseEnvFile } from '../../programs/env-file.js';
 import { AddressMap, whyNoMapping } from '../../programs/system/net/address-map.js';

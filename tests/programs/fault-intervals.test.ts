@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { inMacrotask } from '../../host/api/runtime.js';
 import { FAULT_KIND_NAMES } from '../../engine/faults/fault.js';

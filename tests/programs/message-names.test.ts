@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, it } from 'vitest';
 import { messageName, UnansweredMessages } from '../../programs/system/labels/json-names.js';
 import { Workplace } from '../host/cli/workplace.js';

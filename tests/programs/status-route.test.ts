@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { jsonOfResponse, sampleOf } from '../../programs/system/roles/status-route.js';
 import { printed, runPrograms, scenarioOf } from './programs.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { UsageError } from '../../engine/index.js';
 import { lessonToStart } from '../../host/cli/templates/new-lesson.js';

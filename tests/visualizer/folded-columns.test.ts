@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cellIn, foldedColumns } from '../../visualizer/stage/logs/folded-columns.js';
 

@@ -1,4 +1,3 @@
-import { extended } from '../../../base/objects.js';
 import { addedReach, type Reach } from '../../../harness/search-entry.js';
 import { campaignCause, causeIn } from '../../diagnosis/shrink/cause.js';
 import { addedTotals, type CheckTotal } from './check-tally.js';
@@ -109,16 +108,15 @@ export class TallySum {
     const { verdict, message, seed, missed = null } = outcome;
     const failed = verdict === 'violation';
     const isKept = failed && this.keeps(outcome);
-    this.add(
-      extended(outcome, {
-        runs: 1,
-        undecided: verdict === 'undecided' ? [{ reason: message ?? '', runs: 1, first: seed }] : [],
-        stalled: outcome.stall === undefined ? [] : [{ reason: outcome.stall, runs: 1, first: seed }],
-        failures: isKept ? [withoutCode(outcome)] : [],
-        alike: failed && !isKept ? { [this.firsts.get(campaignCause(outcome)) ?? OTHER_CAUSES]: 1 } : {},
-        missed,
-      }),
-    );
+    this.add({
+      ...outcome,
+      runs: 1,
+      undecided: verdict === 'undecided' ? [{ reason: message ?? '', runs: 1, first: seed }] : [],
+      stalled: outcome.stall === undefined ? [] : [{ reason: outcome.stall, runs: 1, first: seed }],
+      failures: isKept ? [withoutCode(outcome)] : [],
+      alike: failed && !isKept ? { [this.firsts.get(campaignCause(outcome)) ?? OTHER_CAUSES]: 1 } : {},
+      missed,
+    });
   }
 
   /** True if this failure would be stored in the tally, rather than just counted. */

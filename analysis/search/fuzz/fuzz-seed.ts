@@ -1,5 +1,4 @@
 import { definedFields, getOrInsert } from '../../../base/maps.js';
-import { extended } from '../../../base/objects.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import {
   addsFaults,
@@ -63,7 +62,7 @@ export function fuzzSeed(scenario: Scenario, seed: string, options: FuzzOptions)
   const reach = new ReachRecord(scenario);
   const own = outcomeOfSeed(scenario, seed, options, reach);
   const checks = own.checks && withSkippedFinalChecks(scenario, own.checks);
-  const found = extended(own, { ...definedFields({ checks }), reach: reach.reach() });
+  const found = { ...own, ...definedFields({ checks }), reach: reach.reach() };
   const omitted = getOrInsert(omissions, scenario, () => omittedChecks(scenario));
   const disabled = disabledInCampaign(scenario, bugOf(scenario, { ...options, seed }));
   const added = [...omitted, ...namedStrategy(scenario, found)];
@@ -117,14 +116,8 @@ function outcomeOfSeed(scenario: Scenario, seed: string, given: FuzzOptions, rea
   const searchesOnline = online && nodeKindOf(scenario.protocol).isCostly === true;
   const options = { ...given, host: notes.host };
   const asking: ScenarioRun[] = [];
-  const [strategy, found] = searchSeed(
-    scenario,
-    seed,
-    extended(options, { reach, seen, asking }),
-    searchesOnline,
-    given.host,
-  );
-  const direct: PlanOptions = extended(options, { seed, online, executionMode: 'direct' });
+  const [strategy, found] = searchSeed(scenario, seed, { ...options, reach, seen, asking }, searchesOnline, given.host);
+  const direct: PlanOptions = { ...options, seed, online, executionMode: 'direct' };
   const probes = probesOf(scenario, definedFields(given, ['bug', 'host']), seen);
   const runner = runnerOf(probes, (plan) => runPlan(scenario, plan, { ...direct, ...PURPOSE.verdict, seen }));
   const judged = judgeSeed(found, {
@@ -147,7 +140,7 @@ function outcomeOfSeed(scenario: Scenario, seed: string, given: FuzzOptions, rea
   const isOfProbe = judged.run?.seed === PROBE_SEED && seed !== PROBE_SEED;
   const origin = { seed, strategy: isOfProbe ? PROFILING_RUN : strategy.name };
   const marked = withReproFields(outcome, { ...(hasRecovery && { fuzzed: true }), ...(isOfProbe && { origin }) });
-  return withSeenWarning(withQuestions(extended(marked, origin), asking, settings), seen, settings);
+  return withSeenWarning(withQuestions({ ...marked, ...origin }, asking, settings), seen, settings);
 }
 
 function withReproFields(outcome: SeedOutcome, fields: Pick<Repro, 'fuzzed' | 'origin'>): SeedOutcome {

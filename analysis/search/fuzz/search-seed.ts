@@ -1,5 +1,4 @@
 import { definedFields } from '../../../base/maps.js';
-import { extended } from '../../../base/objects.js';
 import type { HostServices } from '../../../engine/index.js';
 import {
   hasSafetyTrial,
@@ -109,7 +108,7 @@ export function searchSeed(
   const execute =
     (purpose: AttemptOptions, reach: ReachRecord | null) =>
     (plan: SwarmPlan): ScenarioRun => {
-      const planned = extended(plan.added, { seed });
+      const planned = { ...plan.added, seed };
       const runSample = (sampleSeed: string): void => {
         const shared = definedFields(options, ['bug', 'onRun', 'announcesSteps', 'hung']);
         const own = { settings: options.settings, host: probeHost ?? {}, reach: new ReachRecord(scenario) };
@@ -119,13 +118,9 @@ export function searchSeed(
         for (const violation of ofSample) seen.push({ ...violation, ifRecurring: 'cleared' });
         options.onRun?.(planned);
       };
-      const lasting = extended(samples.lasting(runSample), { isSample });
+      const lasting = { ...samples.lasting(runSample), isSample };
       announce?.(planned);
-      const run = runPlan(
-        scenario,
-        plan,
-        extended(options, { seed, online, lasting, executionMode: 'direct', ...purpose }),
-      );
+      const run = runPlan(scenario, plan, { ...options, seed, online, lasting, executionMode: 'direct', ...purpose });
       if (purpose.warnings !== false) samples.add(run);
       reach?.takeRun(run);
       return run;

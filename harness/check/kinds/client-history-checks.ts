@@ -1,5 +1,4 @@
 import type { Breach, Judgement } from '../../../checkers/index.js';
-import { extended } from '../../../base/objects.js';
 import { isHistoryKept } from '../../../engine/config.js';
 import type { History, Violation, ViolationKind } from '../../../engine/index.js';
 import type { Scenario } from '../../schema/scenario.js';
@@ -21,8 +20,11 @@ export function clientHistoryChecks(scenario: Scenario): Check[] {
     {
       name: check.name,
       stage: 'history',
-      configure: (config) =>
-        extended(config, { isAnswer: check.isAnswer, recordsFates: check.usesFates === true && isHistoryKept(config) }),
+      configure: (config) => ({
+        ...config,
+        isAnswer: check.isAnswer,
+        recordsFates: check.usesFates === true && isHistoryKept(config),
+      }),
       judge: (run) => judge(check, run),
       corruptions: (run) => corruptions(check, run),
     },

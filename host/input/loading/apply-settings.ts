@@ -1,5 +1,4 @@
 import { jsonOr } from '../../../checkers/values.js';
-import { extended } from '../../../base/objects.js';
 import { filesOfCheck } from '../../../harness/history/check-files.js';
 import { UsageError } from '../../../base/errors.js';
 import { withSettings, type Scenario, type Settings } from '../../../harness/index.js';
@@ -33,5 +32,7 @@ async function withFilesOf(settings: Settings, scenario: Scenario): Promise<Scen
     if (/(^|\.)check$/.test(path)) return filesOfCheck(jsonOr(text, null));
     return /(^|\.)check\.(model|history)$/.test(path) && isCodeFile(text) ? text : [];
   });
-  return paths.length === 0 ? scenario : extended(scenario, { codeFiles: await loadCheckFiles(paths, scenario.file) });
+  if (paths.length === 0) return scenario;
+  const parts = { codeFiles: await loadCheckFiles(paths, scenario.file) };
+  return { ...scenario, ...parts };
 }

@@ -21,7 +21,8 @@ export function threadId(): number {
 }
 
 /**
- * Returns another thread's CPU usage, or null if it is unavailable. `worker.cpuUsage()` would need Node 24.6.
+ * Returns another thread's CPU usage, or null if it is unavailable. Unlike `worker.cpuUsage()`, this is
+ * synchronous, and tells whether the thread is blocked.
  *
  * @param thread the result of `threadId` in that thread
  */

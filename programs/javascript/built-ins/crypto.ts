@@ -72,7 +72,7 @@ export function cryptoPatches(): Patch[] {
   const patch = patchFunction(crypto, 'randomInt', ({ process }, ...args) =>
     (process.local(cryptoModule) as typeof crypto).randomInt(...(args as [number])),
   );
-  // On Node 24 they keep the function that they find when they are loaded, which reading the global does.
+  // They keep the function that they find when they are loaded, which reading the global does.
   const restore = patch.install();
   loadFetchClasses();
   restore();

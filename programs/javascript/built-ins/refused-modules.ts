@@ -15,6 +15,7 @@ const inspector = refused('inspector', 'open waitForDebugger Session', 'debug th
 /** The modules that cannot be simulated. Packages import them without using them, so only their use is refused. */
 export const refusedModules: BuiltInModules = {
   domain: refused('domain', 'create createDomain Domain', 'use AsyncLocalStorage', () => ({ active: null })),
+  ffi: refused('ffi', 'DynamicLibrary dlopen dlsym', 'native code cannot be simulated: use JavaScript or WebAssembly'),
   inspector,
   'inspector/promises': inspector,
   repl: refused('repl', 'start REPLServer', 'a simulated process has no terminal: skip this call in simulations'),

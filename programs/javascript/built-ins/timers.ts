@@ -4,7 +4,6 @@ import { abortError, requireFunction } from '../globals/node-error.js';
 import { startTimer } from '../globals/scheduling.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import type { Referenced, Timeout } from '../process/timers.js';
-import { legacyTimerFunctions } from './legacy-timers.js';
 import { moduleCopy } from './module-copy.js';
 
 type Options = { readonly signal?: AbortSignal | undefined; readonly ref?: boolean } | undefined;
@@ -12,7 +11,6 @@ type Options = { readonly signal?: AbortSignal | undefined; readonly ref?: boole
 export function timersModule(process: SimulatedProcess): object {
   return moduleCopy('timers', {
     ...process.local(timerFunctions),
-    ...legacyTimerFunctions(process),
     promises: process.local(timerPromisesModule),
   });
 }

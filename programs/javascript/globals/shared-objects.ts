@@ -7,7 +7,7 @@ import { Snapshot } from './snapshot.js';
 // The processes of a run share the standard classes and those of Node's modules, and so see each other's polyfills. Such
 // changes are undone when the engine leaves the run, and made again when it returns.
 
-/** The default of Node 22 and later. Node 20 has 16 KiB, which would give other runs. */
+/** Node's default, except on Windows. */
 const HIGH_WATER_MARK_BYTES = 64 * 1024;
 
 /** Node's settings that are not stored in a property, with the value that each run starts with. */

@@ -97,16 +97,14 @@ function hiddenInstances(): unknown[] {
   const segments = new Intl.Segmenter('en').segment('');
   const iterables = [[], '', new Map(), new Set(), segments, new URLSearchParams(), new Headers(), new FormData()];
   const iterators = iterables.map((iterable) => iterable[Symbol.iterator]());
-  // Node 22 has added the helpers of iterators.
-  const { Iterator } = realGlobal as { Iterator?: { from(iterator: object): { drop(count: number): object } } };
-  const wrapped = Iterator?.from({ next() {} });
+  const wrapped = realGlobal.Iterator.from({ next: () => ({ done: true, value: undefined }) });
   const functions = [async () => {}, function* () {}, async function* () {}];
   return [
     segments,
     ...iterators,
     ''.matchAll(/./g),
     wrapped,
-    wrapped?.drop(0),
+    wrapped.drop(0),
     new ReadableStream().values(),
     ...functions.map((one): unknown => Object.getPrototypeOf(one)),
     stackSites(1, hiddenInstances)[0],

@@ -28,7 +28,7 @@ export function stackTracePatches(): Patch[] {
   ];
 }
 
-/** V8's own text varies: a frame that Node 22 calls `Function.handle` is `router.handle` in Node 24. */
+/** V8's own text for a frame varies between versions, which would change digests. */
 function describe(site: NodeJS.CallSite): string | undefined {
   const at = sourcePosition(site.getFileName()!, site.getLineNumber()!, site.getColumnNumber()!);
   if (at === undefined) return undefined;

@@ -74,8 +74,8 @@ function withDate(headers: HeaderList, date: string): HeaderList {
 }
 
 /**
- * Node 22 and 24 merge the writes of one tick into one HTTP chunk, and Node 20 does not. None of them does if the socket
- * is already corked, so corking it first gives the same bytes on all three.
+ * Whether Node merges the writes of one tick into one HTTP chunk depends on its version. No version does so if the
+ * socket is already corked, so corking it first lets a stored run repeat on a later one.
  */
 function writeBody({ self, original }: PatchedCall<Http.OutgoingMessage>, ...args: unknown[]): unknown {
   const { socket } = self;

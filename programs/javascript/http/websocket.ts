@@ -17,7 +17,7 @@ const REASON_BYTES_MAX = 123;
 
 type Handler = ((event: Event) => void) | null;
 
-/** The global `WebSocket` of simulated processes. Node 20 has none, and later versions share state among all callers. */
+/** The global `WebSocket` of simulated processes. Node's own shares state among all callers. */
 export class WebSocket extends EventTarget {
   static readonly CONNECTING = STATES.CONNECTING;
   static readonly OPEN = STATES.OPEN;

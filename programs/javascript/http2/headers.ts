@@ -35,7 +35,7 @@ export function isConnectionHeader(name: string, value: string): boolean {
   return CONNECTION_HEADERS.includes(name) || (name === 'te' && value !== 'trailers');
 }
 
-/** Copies the `headers` argument of a method. Since Node 22 it can also be a list of alternating names and values. */
+/** Copies the `headers` argument of a method. It can also be a list of alternating names and values. */
 export function copyHeaders(given: unknown): HeaderObject {
   if (!Array.isArray(given)) return Object.assign(emptyHeaders(), optionalObject(given as object, 'headers'));
   const headers = Object.assign(emptyHeaders(), { [sensitiveKey()]: Reflect.get(given, sensitiveKey()) as unknown });

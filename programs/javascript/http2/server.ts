@@ -3,7 +3,6 @@ import type * as Http from 'node:http';
 import type * as Http2 from 'node:http2';
 import type * as Net from 'node:net';
 import { US_PER_MS } from '../../../engine/time.js';
-import { withNotePrefix } from '../../../engine/trace/console-output.js';
 import { CLIENT_PREFACE } from '../../system/http2/frames.js';
 import { realModule } from '../built-ins/built-in-module.js';
 import { requireFunction } from '../globals/node-error.js';
@@ -16,7 +15,6 @@ import type { ServerHttp2Stream } from './server-stream.js';
 import type { Environment } from './session-link.js';
 import type { Transport } from './session.js';
 import { packSettings, UINT32_MAX } from './settings.js';
-import { LIMITS, noteLimit } from '../process/limits.js';
 
 const UNKNOWN_PROTOCOL_TIMEOUT_MS = 10_000;
 const UNKNOWN_PROTOCOL_RESPONSE =
@@ -83,21 +81,14 @@ function serverOptions(given: unknown): ServerOptions {
 
 /** Adds the members and events of an HTTP/2 server. Returns the function that starts a session on a socket. */
 function addHttp2(environment: Environment, base: Net.Server, options: ServerOptions, onRequest: unknown) {
-  const { process } = environment;
   const sessions = new Set<ServerHttp2Session>();
   const close = base.close.bind(base);
-  const noteOpenSessions = (): void => {
-    if ([...sessions].every(({ closed, destroyed }) => closed || destroyed)) return;
-    noteLimit(process, 'HTTP/2 shutdown');
-    // The difference can also cause a failure, whose report shows the output, but not what was checked.
-    process.host.machine.note(withNotePrefix(LIMITS['HTTP/2 shutdown']));
-  };
   const server: Server = Object.assign(base, {
     timeout: 0,
     close(callback?: (error?: Error) => void): Net.Server {
-      // Many programs go on to close the sessions themselves.
-      if (sessions.size > 0) process.soon(noteOpenSessions);
-      return close(callback);
+      close(callback);
+      for (const session of sessions) session.close();
+      return base;
     },
     setTimeout(ms: number, callback?: unknown): Server {
       server.timeout = ms;

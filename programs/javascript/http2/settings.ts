@@ -1,7 +1,7 @@
 import type * as Http2 from 'node:http2';
 import { ConnectionError, ErrorCode, INT31_MAX } from '../../system/http2/frames.js';
 import { realModule } from '../built-ins/built-in-module.js';
-import { http2Error, optionalObject } from './errors.js';
+import { optionalObject } from './errors.js';
 
 export const SETTING_BYTES = 6;
 export const INITIAL_WINDOW_BYTES = 65_535;
@@ -37,10 +37,7 @@ export const INITIAL_SETTINGS: Readonly<Settings> = {
 /** Checks a program's settings, and returns the payload of their frame. */
 export function packSettings(given: Http2.Settings | undefined): Buffer {
   const settings = optionalObject(given, 'settings');
-  const payload = realModule<typeof Http2>('http2').getPackedSettings(settings) as Buffer | undefined;
-  // Node 20 leaves this one check to nghttp2.
-  if (payload === undefined) throw http2Error('INVALID_SETTING_VALUE', 'initialWindowSize', settings.initialWindowSize);
-  return payload;
+  return realModule<typeof Http2>('http2').getPackedSettings(settings);
 }
 
 /**

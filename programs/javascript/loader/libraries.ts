@@ -22,7 +22,7 @@ interface Libraries {
   readonly '@noble/hashes/argon2.js': Record<'argon2d' | 'argon2i' | 'argon2id', Argon2>;
 }
 
-/** Node 21 to 22.11 cannot require an ES module, so tools/bundle.js writes CommonJS copies of these libraries. */
+/** Users do not install these libraries, because tools/bundle.js copies the parts that we need. */
 const COPIES: Partial<Record<keyof Libraries, string>> = {
   unbash: 'unbash.cjs',
   '@noble/hashes/argon2.js': 'argon2.cjs',

@@ -4,7 +4,7 @@ import { realModule } from '../built-ins/built-in-module.js';
 import { nodeError } from '../globals/node-error.js';
 import { sharedObjects } from '../globals/shared-objects.js';
 import { cachedByPath } from './file-cache.js';
-import { isBuiltIn, isPath, UNPREFIXED } from './resolve-module.js';
+import { isBuiltIn, isPath, PREFIXED, UNPREFIXED } from './resolve-module.js';
 import { packageFolders } from './source-files.js';
 
 /** The value of `module` in a CommonJS file. */
@@ -76,8 +76,7 @@ export function moduleClass(loader: CommonJsLoader, statics: LoaderStatics): Mod
     globalPaths: [],
     wrapper: [...WRAPPER],
     wrap: (text: string) => Module.wrapper[0]! + text + Module.wrapper[1]!,
-    // As on Node 20 and 22, the list omits modules such as `node:sqlite` that exist only with the prefix.
-    builtinModules: [...UNPREFIXED],
+    builtinModules: [...UNPREFIXED, ...PREFIXED],
     isBuiltin: (specifier: string) => isBuiltIn(specifier),
     createRequire: (location: string | URL) => createRequire(loader, moduleAt(Module, fileOf(location))),
     SourceMap: sharedObjects.watch(realModule<{ readonly SourceMap: unknown }>('module').SourceMap),

@@ -25,7 +25,7 @@ export interface ModuleSearch {
 export const EXTENSIONS = '.js,.json,.node';
 export const UNPREFIXED = builtinModules.filter((name) => !name.startsWith('node:'));
 /** The built-in modules that need the prefix. The list is fixed, because Node's depends on its version. */
-const PREFIXED = ['node:sea', 'node:sqlite', 'node:test', 'node:test/reporters'];
+export const PREFIXED = ['node:ffi', 'node:sea', 'node:sqlite', 'node:test', 'node:test/reporters'];
 const BUILT_INS = new Set([...PREFIXED, ...UNPREFIXED, ...UNPREFIXED.map((name) => `node:${name}`)]);
 const RELATIVE = /^\.\.?(\/|$)/;
 const PACKAGE_AND_SUBPATH = /^((?:@[^/]*\/)?[^/]*)(.*)$/s;

@@ -119,11 +119,11 @@ function adoptTimeout(process: SimulatedProcess, real: RealTimeout): void {
   const callback = real._onTimeout;
   const name = real._repeat === null ? 'setTimeout' : 'setInterval';
   const delay = Math.trunc(real._idleTimeout) * US_PER_MS;
-  // Node 24 discards the arguments when the real timer is cleared.
+  // Node discards the arguments when the real timer is cleared.
   const args = real._timerArgs ?? [];
   const timer = new Timeout(process.timers, name, delay, () => callback.apply(real, args));
   timer.adopted = real;
-  // Node 24 reuses the cleared timer of a socket for its next timeout, but only if this field is null.
+  // Node reuses the cleared timer of a socket for its next timeout, but only if this field is null.
   Object.assign(real, { _repeat: real._repeat ?? 0 });
   let isUnlisting = false;
   // Node clears a timer by setting its callback to null.

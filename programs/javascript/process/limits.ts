@@ -8,7 +8,6 @@ export const LIMITS = {
   TLS: 'connections are plaintext, without a handshake, so every peer is authorized',
   'fetch dispatchers': "the global fetch ignores a dispatcher's timeouts, retries and limits; import fetch from undici",
   'fetch integrity': 'the global fetch does not compare the body with the hash',
-  'HTTP/2 shutdown': 'server.close() left a session open, as Node 20 does; Node 24 closes it',
   'HTTP/2 flood limits': 'a session had so many reset or rejected streams that Node might have closed it',
   'HTTP/2 memory': 'maxSessionMemory counts only unsent bodies, so Node may reject streams sooner',
   'hangs of HTTP/2 handlers': 'a stream was closed without a response, and its handler may still be waiting',

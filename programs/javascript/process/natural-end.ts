@@ -22,7 +22,7 @@ export function endIfIdle(process: SimulatedProcess): void {
     });
     if (!process.isIdle()) return;
   }
-  // As on Node 24, an `exitCode` of 0 does not hide the unsettled `await`. On Node 20 it does.
+  // As in Node, an `exitCode` of 0 does not hide the unsettled `await`.
   const status = process.isLoading && Number(self.exitCode ?? 0) === 0 ? UNSETTLED_STATUS : self.exitCode;
   const hasListeners = self.listenerCount('beforeExit') + self.listenerCount('exit') > 0;
   const mustEnd = process.root !== process || process.local(termination).isRequested;

@@ -112,7 +112,7 @@ export class SqliteInstance {
   }
 }
 
-/** The build copies the binary next to this code. Its package is no dependency, because that demands Node 22. */
+/** The build copies the binary next to this code. Users do not install the rest of its package. */
 function binaryFile(): URL | string {
   const copy = new URL('sqlite3.wasm', import.meta.url);
   return existsSync(copy) ? copy : createRequire(import.meta.url).resolve('@sqlite.org/sqlite-wasm/sqlite3.wasm');

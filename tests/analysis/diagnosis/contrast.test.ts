@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { contrast } from '../../../analysis/diagnosis/explain/contrast.js';
 import { abridgeValue } from '../../../analysis/diagnosis/explain/story/abridge.js';

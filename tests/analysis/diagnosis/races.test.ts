@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { namedTables } from '../../../programs/web/services/postgres/sql/named-tables.js';
 import { racesAmong } from '../../../analysis/diagnosis/explain/programs/races.js';

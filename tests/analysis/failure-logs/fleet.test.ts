@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { seededStream } from '../../../engine/random/single-draw.js';
 import { countGroup, type GroupCount } from '../../../analysis/failure-logs/fleet/count-group.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ascending } from '../../../analysis/failure-logs/ascending.js';
 import type { ReadOptions } from '../../../analysis/failure-logs/read-options.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { affects, Draws, EVENT_KINDS, knownNetwork, type KnownNetwork } from '../../../bench/links/known-network.js';
 import { probeLog, probeRows, TOOLS, type Prober, type ProbeRow } from '../../../bench/links/probe-log.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { UsageError } from '../../../engine/index.js';
 import { readRecord, relive, summariseLinks } from '../../../analysis/failure-logs/index.js';

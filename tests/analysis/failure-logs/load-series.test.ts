@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { UsageError } from '../../../engine/index.js';
 import { readLoadSeries } from '../../../analysis/failure-logs/load-series.js';

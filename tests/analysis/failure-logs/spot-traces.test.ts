@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readRecord, relive } from '../../../analysis/failure-logs/index.js';
 import { RecordReader } from '../../../analysis/failure-logs/read-record.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readRecord, summariseRecord } from '../../../analysis/failure-logs/index.js';
 import { InputLog } from '../../../analysis/failure-logs/table/input-log.js';

@@ -1,5 +1,5 @@
 import { Resvg } from '@resvg/resvg-js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { evidenceData, kv } from '../../../checkers/index.js';
 import { EXPORTS } from '../../../analysis/report/exports/exports.js';

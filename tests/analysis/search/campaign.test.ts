@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { mergedTally, TallySum } from '../../../analysis/search/fuzz/campaign-tally.js';
 import { runCampaign, type CampaignOptions, type CampaignState } from '../../../analysis/search/fuzz/campaign.js';

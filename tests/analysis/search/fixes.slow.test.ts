@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { expectFixed, expectHolds } from '../../../host/api/testing.js';
 import { HANDLER_EDITS, withHandlerEdit } from '../../../bench/fixes/handler-edits.js';

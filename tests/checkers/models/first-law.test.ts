@@ -1,6 +1,6 @@
 // A model behaves in the checker as it does when it is called directly.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   certificateFault,

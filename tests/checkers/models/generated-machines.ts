@@ -1,6 +1,6 @@
 // Random state machines whose replies depend on order, shared objects and absent fields.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const NAMES = ['a', 'b', 'c'];
 const OPEN = Object.freeze({ status: 'open' });

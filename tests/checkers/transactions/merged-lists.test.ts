@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { checkTransactions } from '../../../checkers/verdict/check.js';
 import { a, inTurn, r, type Step } from './transactions-history.js';

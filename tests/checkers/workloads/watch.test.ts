@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { workloadNamed, type WorkloadResult } from '../../../checkers/index.js';
 import type { HistoryEvent, Value } from '../../../engine/index.js';

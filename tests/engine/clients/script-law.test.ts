@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ms } from '../../../engine/index.js';
 import { notesOf } from '../../../harness/run/notes.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { defineProtocol, ms, Simulation, type HandAction, type SimulationConfig } from '../../../engine/index.js';
 import { gossip } from '../gossip.js';

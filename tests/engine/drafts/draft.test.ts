@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { enableMapSet, Immer } from 'immer';
 import { describe, expect, it } from 'vitest';
 import { OutlivedDraft } from '../../../base/errors.js';

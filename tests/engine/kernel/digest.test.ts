@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ContentCopier } from '../../../engine/content/content-copier.js';
 import { ms, Simulation, type Plain, type SimulationConfig } from '../../../engine/index.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { InternalError } from '../../../base/errors.js';
 import { EventQueue } from '../../../engine/events/queue.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ConfigurationRules, haveDisjointQuorums } from '../../../engine/membership/configuration-rules.js';
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ms } from '../../../engine/index.js';
 import { marks, probe, runQuiet } from '../probe.js';

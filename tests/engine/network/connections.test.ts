@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ms, type Fault, type SimulationConfig } from '../../../engine/index.js';
 import { details, eventsOf, marks, probe, runQuiet } from '../probe.js';

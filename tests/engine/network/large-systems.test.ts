@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ms, Simulation, type Fault, type SimulationConfig } from '../../../engine/index.js';
 import { LinkNumbers } from '../../../engine/network/link-numbers.js';

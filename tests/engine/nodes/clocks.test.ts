@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ms, seconds, TRUE_CLOCKS, type Fault, type SimulationConfig } from '../../../engine/index.js';
 import { details, marks, probe, run, runQuiet } from '../probe.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Durable } from '../../../engine/nodes/disk-damage.js';
 import { Disk } from '../../../engine/nodes/disk.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ms, Simulation, type Fault, type World } from '../../../engine/index.js';
 import { probe, quiet, runQuiet } from '../probe.js';

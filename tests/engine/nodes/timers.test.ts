@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ms, Simulation } from '../../../engine/index.js';
 import { details, eventsOf, marks, probe, quiet, runQuiet, type ProbeNode } from '../probe.js';

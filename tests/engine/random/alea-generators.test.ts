@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import alea from 'seedrandom/lib/alea.js';
 import { expect, it } from 'vitest';
 import { AleaGenerators, firstNumbers } from '../../../engine/random/alea-generators.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { choiceKey, ms, ReplayMismatch, Simulation, type SimulationConfig } from '../../../engine/index.js';
 import { Choices, toInteger } from '../../../engine/random/choices.js';

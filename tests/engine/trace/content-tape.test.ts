@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Digest } from '../../../engine/content/digest.js';
 import { ContentWalker, plainEquals } from '../../../engine/content/plain.js';

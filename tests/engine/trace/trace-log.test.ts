@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ms, seconds, Simulation, type Plain, type SimulationConfig, type TraceEvent } from '../../../engine/index.js';
 import { Interner } from '../../../engine/kernel/interner.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defineProtocol, ms } from '../../../engine/index.js';
 import { defineScenario } from '../../../harness/index.js';
 import { NO_ADDITIONS } from '../../../harness/swarm/swarm-plan.js';

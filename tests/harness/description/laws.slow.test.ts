@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { additionsIn } from '../../../analysis/diagnosis/repro/judge-repro.js';
 import { isPermanentCrash, kindOf } from '../../../engine/faults/fault.js';

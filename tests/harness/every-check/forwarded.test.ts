@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { certificateFault, defineModel, historyFor, linearizable, writeJsonl } from '../../../checkers/index.js';
 import { defineProtocol, ms } from '../../../engine/index.js';

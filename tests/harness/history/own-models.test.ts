@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { defineModel, writeJepsen, writeJsonl } from '../../../checkers/index.js';
 import { clone, defineProtocol } from '../../../engine/index.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { scenarioNamed } from '../../../host/api/scenarios.js';
 import { shrunk } from '../../../host/api/test-support/find-failure.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { LoadCurve } from '../../../engine/clients/load-curve.js';
 import { ms, seconds, type History } from '../../../engine/index.js';

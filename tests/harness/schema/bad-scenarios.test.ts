@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readYamlScenario, ScenarioFileError, withSettings, type Scenario } from '../../../harness/index.js';
 import { catalogue } from '../../../scenarios/index.js';

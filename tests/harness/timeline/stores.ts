@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ms, type Micros } from '../../../engine/index.js';
 import type { Period } from '../../../harness/load/service-sample.js';
 import { defineScenario, protocolNamed, type Scenario, type ScenarioInput } from '../../../harness/index.js';

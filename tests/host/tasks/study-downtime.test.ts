@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ms, seconds, type History, type Micros } from '../../../engine/index.js';
 import type { Period } from '../../../harness/load/service-sample.js';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { estimateOf } from '../../../host/tasks/study/estimator/intervals.js';
 import type { Measured } from '../../../host/tasks/study/measured.js';

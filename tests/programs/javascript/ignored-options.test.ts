@@ -26,11 +26,7 @@ const CASES: [check: string, code: string, isAvailable?: boolean][] = [
     `fs.openSync('empty.js', isSet ? fs.constants.O_DIRECT : 0)`,
     process.platform === 'linux',
   ],
-  [
-    'the option reusePort of server.listen',
-    `require('net').createServer().listen({ port: 1, reusePort: isSet })`,
-    parseInt(process.versions.node) >= 24,
-  ],
+  ['the option reusePort of server.listen', `require('net').createServer().listen({ port: 1, reusePort: isSet })`],
   ['tsx --tsconfig', `children.exec('tsx ' + (isSet ? '--tsconfig a.json' : '--no-cache') + ' empty.js')`],
   ['npm --node-options', `children.exec('npm start ' + (isSet ? '--node-options=--x' : '--silent'))`],
   ['npx --node-options', `children.exec('npx ' + (isSet ? '--node-options=--x' : '-y') + ' node empty.js')`],

@@ -26,7 +26,6 @@ const CASES: readonly (readonly [Limit, string, Setup?])[] = [
   ['TLS', `net.createServer((socket) => socket.end()).listen(1); (near ? require('tls') : net).connect(1).resume()`],
   ['fetch dispatchers', `${HTTP} fetch(url, near ? { dispatcher: {} } : {})`],
   ['fetch integrity', `${HTTP} fetch(url, { integrity: near ? 'sha256-x' : '' })`],
-  ['HTTP/2 shutdown', `${h2()} server.on('session', (session) => { server.close(); if (!near) session.close(); })`],
   ['HTTP/2 memory', h2('{ maxSessionMemory: near ? 1 : 100 }')],
   ['HTTP/2 flood limits', `${h2('{ settings: { maxConcurrentStreams: 1 } }')} request(near ? 120 : 5)`],
   [
@@ -138,11 +137,9 @@ test.skipIf(lacksPackages)('loading undici sets no dispatcher that matters, but 
   ),
 );
 
-test('a shutdown that fails only on Node 20 has a note in its output', async () => {
-  const close = `server.on('session', () => server.close(() => process.exit(0))); setTimeout(process.exit, 5000, 1)`;
-  expect(printed(await runPrograms(`${PRELUDE} ${h2()} ${close}`))).toEqual([
-    expect.stringContaining('Node 24 closes'),
-  ]);
+test('closing an HTTP/2 server closes its sessions', async () => {
+  const close = `server.on('session', () => server.close(() => (console.log('closed'), process.exit(0))))`;
+  expect(printed(await runPrograms(`${PRELUDE} ${h2()} ${close}`))).toEqual(['closed']);
 });
 
 test('every limit is tested and documented', () => {

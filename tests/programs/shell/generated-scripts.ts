@@ -1,7 +1,7 @@
 // Random scripts for a real shell. They are harmless: the names of commands are fixed, output goes only to pipes and
 // /dev/null, every loop ends, and the only change is the folder `new` below the working directory.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 type Text = fc.Arbitrary<string>;
 

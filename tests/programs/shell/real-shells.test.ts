@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { UsageError } from '../../../base/errors.js';
 import { ScriptRun } from '../../../programs/web/services/postgres/init/run-script.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { inMacrotask } from '../../../host/api/runtime.js';
 import { ms, type Fault } from '../../../engine/index.js';

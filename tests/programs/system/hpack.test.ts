@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import http2 from 'node:http2';
 import { Duplex } from 'node:stream';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CLIENT_PREFACE, ConnectionError, FRAME_HEAD_BYTES, frameAt } from '../../../programs/system/http2/frames.js';
 import { HeaderBlocks } from '../../../programs/system/http2/header-blocks.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { WIRE_FORMATS } from '../../../programs/web/services/all-services.js';
 import { CLIENT_PREFACE, encodeFrame, Flag, FrameType, uint32s } from '../../../programs/system/http2/frames.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Instance, Module } from '../../../programs/system/web-assembly-api.js';
 import { leb128 } from '../../../programs/wasm/binary/byte-reader.js';

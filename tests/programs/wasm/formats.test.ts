@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 import { codeVersion } from '../../../host/input/loading/code-version.js';
 import { definePrograms } from '../../../host/api/runtime.js';

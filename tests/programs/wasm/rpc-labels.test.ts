@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ConnectionLabeller } from '../../../programs/system/labels/label-stream.js';
 import { toPayload } from '../../../programs/system/net/payload.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { hasQuorumReached, reachedByQuorum } from '../../../protocols/raft/quorum.js';
 import type { RaftNode } from '../../../protocols/raft/shape.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { ms, UsageError } from '../../../engine/index.js';
 import { withSettings, type Scenario } from '../../../harness/index.js';

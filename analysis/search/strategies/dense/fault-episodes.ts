@@ -1,4 +1,3 @@
-import { extended } from '../../../../base/objects.js';
 import { familyOf } from '../../../../engine/faults/fault.js';
 import type { Fault, Micros, Trigger } from '../../../../engine/index.js';
 import { ANY_MARK } from '../../../../engine/faults/triggers.js';
@@ -154,10 +153,11 @@ function episode(frame: WindowFrame, rule: Rule, at: Micros, deadline: Micros): 
     const trigger = when && { ...when, ...(nth > 1 && { nth }), from: at, until };
     return disturbance.parts(length).map((part): Fault => {
       const after = delay + part.offset;
-      return extended(faultOfPart(part), {
+      return {
+        ...faultOfPart(part),
         ...(trigger === null ? { at: at + after } : { when: trigger, ...(after > 0 && { after }) }),
         ...(times > 1 && { times }),
-      });
+      };
     });
   });
 }

@@ -1,4 +1,3 @@
-import { extended } from '../../../../base/objects.js';
 import type { Action, Fault, FaultFamily, Micros, NodeSelector, Trigger } from '../../../../engine/index.js';
 import type { Frame } from '../frame.js';
 
@@ -48,7 +47,7 @@ export function together(...actions: readonly Action[]): Pattern {
 export function faultOfPart({ action, lasts }: Part): Fault {
   const isJump = action.do === 'clock' && action.driftPpm === undefined;
   const hasNoDuration = isJump || action.do === 'restart' || action.do === 'reset';
-  return hasNoDuration ? action : extended(action, { for: lasts });
+  return hasNoDuration ? action : { ...action, for: lasts };
 }
 
 export function cutOff(side: NodeSelector): Action {

@@ -1,4 +1,3 @@
-import { extended } from '../../../../base/objects.js';
 import type { Judgement } from '../../../../checkers/index.js';
 import { HeldRun, type WaitingMessage } from '../../../../engine/control/held-run.js';
 import type { HandAction, History, Micros, RecordedViolation } from '../../../../engine/index.js';
@@ -59,7 +58,7 @@ export class Schedule {
       seed: stage.script.seed,
       interventions: [...stage.script.interventions, { do: 'reseed', seed: options.seed, afterTime: start } as const],
     };
-    const { watch, config } = watched(scenario, extended(options, { explored: 'safety', online: true, ...prefix }));
+    const { watch, config } = watched(scenario, { ...options, explored: 'safety', online: true, ...prefix });
     this.watch = watch;
     const planned = { seed: config.seed, plan: scenario.plan!, explored: 'safety' } as const;
     this.run = new HeldRun(config, start, announce && ((interventions) => announce({ ...planned, interventions })));

@@ -1,4 +1,3 @@
-import { extended } from '../../../../base/objects.js';
 import type { Fault, Micros, NodeSelector, Trigger } from '../../../../engine/index.js';
 import { nodeKindOf } from '../../../../engine/protocol/node-kind.js';
 import type { ProfiledFrame } from '../profiled-frame.js';
@@ -154,11 +153,7 @@ function placed(parts: readonly Part[], at: Micros, end: Micros, when?: Trigger)
       const until = Math.min(from + upon.within, end - lasts - 1);
       return until > from ? [{ ...fault, when: { ...upon.event, from, until }, after: 1, times: REPETITIONS_MAX }] : [];
     }
-    return [
-      when === undefined
-        ? extended(fault, { at: from })
-        : extended(fault, { when, ...(offset > 0 && { after: offset }) }),
-    ];
+    return [when === undefined ? { ...fault, at: from } : { ...fault, when, ...(offset > 0 && { after: offset }) }];
   });
 }
 

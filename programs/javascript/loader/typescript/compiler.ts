@@ -74,7 +74,7 @@ export function loadCompiler({ folder }: Compiler): typeof TypeScript {
   return require(folder) as typeof TypeScript;
 }
 
-/** Adapts a project's options, so that the output has the same meaning, runs on Node 20, and has a source map. */
+/** Adapts a project's options, so that the output has the same meaning, runs in Node, and has a source map. */
 export function emitOptions(compilation: Compilation, parsed?: TypeScript.CompilerOptions): TypeScript.CompilerOptions {
   const ts = loadCompiler(compilation.compiler);
   const options = { ...ts.convertCompilerOptionsFromJson(compilation.options, '/').options, ...parsed };

@@ -11,7 +11,7 @@ import { StatementSync } from './statement-sync.js';
 
 const BACKUP_PAGES_DEFAULT = 100;
 
-/** Returns `node:sqlite` as Node 24 has it, on every version of Node. SQLite is loaded when a database is opened. */
+/** Returns `node:sqlite`. SQLite is loaded when a database is opened. */
 export function sqliteModule(process: SimulatedProcess): object {
   return {
     DatabaseSync: class DatabaseSync extends sharedObjects.watch(Database) {

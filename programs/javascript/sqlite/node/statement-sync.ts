@@ -19,9 +19,6 @@ export function statementSettings(option: OptionReader, inherited: StatementSett
   return Object.fromEntries(entries) as StatementSettings;
 }
 
-/** `Iterator.prototype`, which has no name on Node 20. */
-const ITERATOR_PROTOTYPE = Object.getPrototypeOf(Object.getPrototypeOf([].values())) as object;
-
 /** The `StatementSync` class of `node:sqlite`. */
 export class StatementSync {
   readonly #compiled: Statement;
@@ -70,7 +67,7 @@ export class StatementSync {
     let isDone = false;
     const result = (value: unknown): object => ({ __proto__: null, done: isDone, value });
     const methods = {
-      __proto__: ITERATOR_PROTOTYPE,
+      __proto__: Iterator.prototype,
       next: () => {
         const compiled = this.#idle();
         if (isDone) return result(null);

@@ -1,7 +1,7 @@
 // Compares exploration with the engine: every state that runs of a random protocol reach must also be explored,
 // and every invariant, final check or goal that such a run violates must be reported.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { invariant, ms, Simulation } from '../../../../engine/index.js';
 import { defineScenario } from '../../../../harness/index.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { deepCopy } from '../../../../analysis/search/explore/model/deep-copy.js';
 import { encode, hashOf } from '../../../../analysis/search/explore/model/encoding.js';

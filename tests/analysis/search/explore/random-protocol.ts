@@ -1,6 +1,6 @@
 // Small random protocols that use every feature of `Node` that exploration supports.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defineProtocol, ms } from '../../../../engine/index.js';
 
 // oxfmt-ignore

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Counterexample, SearchOptions } from '../../../../analysis/search/explore/search/search-types.js';
 import { search, searchToEnd } from '../../../../analysis/search/explore/search/search.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { matchesFile, patternOfFile } from '../../../../engine/faults/file-pattern.js';
 import { inMacrotask } from '../../../../programs/index.js';

@@ -1,7 +1,7 @@
 // The law that a fault is in effect exactly from its start to its end. `expectedAt` is plain arithmetic on a plan, and
 // `mismatches` compares it with what the nodes have observed.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { FaultKindName } from '../../../../engine/faults/fault.js';
 import { ms, type FaultInput } from '../../../../engine/index.js';
 import type { Observation } from './witness.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FAULT_KIND_NAMES, kindOf } from '../../../../engine/faults/fault.js';
 import { ms, type NodeSelector } from '../../../../engine/index.js';

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runInThisContext, Script } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { callCode, Code, joined, literal } from '../../../../host/cli/init/client/code.js';
 import { Credentials } from '../../../../host/cli/init/client/credentials.js';

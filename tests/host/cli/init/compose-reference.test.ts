@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { readCompose } from '../../../../host/cli/init/compose/read-compose.js';
 import type { ComposeService } from '../../../../host/cli/init/compose/service.js';

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runInThisContext } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { SteeredRun } from '../../../../engine/control/steered-run.js';
 import { derivedClientText, rehearsalClientText } from '../../../../host/cli/init/client/client-text.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readDockerfile } from '../../../../host/cli/init/cluster/docker/dockerfile.js';
 import { findCluster } from '../../../../host/cli/init/cluster/find-cluster.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** A generated application with accounts, and a person who uses it. All credentials are made up. */
 

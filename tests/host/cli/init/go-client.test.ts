@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { findRpcClient, goClientText } from '../../../../host/cli/init/cluster/go-client.js';
 import { readGoDeclarations } from '../../../../host/cli/init/cluster/go-declarations.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { clusterOfCommands, findCluster } from '../../../../host/cli/init/cluster/find-cluster.js';
 import { goBuildsIn } from '../../../../host/cli/init/cluster/go-launch.js';

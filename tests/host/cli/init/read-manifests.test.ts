@@ -1,5 +1,5 @@
 import { symlinkSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { amend } from '../../../../host/cli/init/amend.js';
 import { parse } from 'yaml';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { commandProgram, whyNoCommand } from '../../../../programs/command-program.js';
 import { folderWith, printed, runPrograms, type Setup } from '../../programs.js';

@@ -1,7 +1,7 @@
 import * as realFs from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { folderWith, printed, runPrograms } from '../../programs.js';
 

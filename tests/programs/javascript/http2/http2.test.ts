@@ -1,8 +1,7 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CLIENT_PREFACE, encodeFrame, Flag, FrameType } from '../../../../programs/system/http2/frames.js';
 import { encodeFields } from '../../../../programs/system/http2/hpack.js';
-import { NIGHTLY } from '../../../optional.js';
 import { printed, runPrograms } from '../../programs.js';
 import { expectLikeNode } from '../http/like-node.js';
 
@@ -100,8 +99,7 @@ test('a peer that does not wait for a window update has its stream reset', async
   expect(printed(run)).toEqual(['Stream closed with error code NGHTTP2_FLOW_CONTROL_ERROR']);
 });
 
-// RFC 9113, section 8.1.1. `.ci/run all` runs this file on Node 20, whose nghttp2 follows that rule.
-test('a malformed message resets only its stream, as in Node', NIGHTLY, async ({ skip }) => {
-  skip(/^1\.6[78]\./.test(process.versions['nghttp2'] ?? ''), 'nghttp2 1.67 and 1.68 end the whole session instead');
+// RFC 9113, section 8.1.1.
+test('a malformed message resets only its stream, as in Node', async () => {
   await expectLikeNode('http2-malformed');
 });

@@ -1,5 +1,5 @@
 import { compileFunction } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { POWER, powerOperator, rewritePowers } from '../../../../programs/javascript/loader/rewrite-powers.js';
 

@@ -15,7 +15,7 @@ const PACKAGE_FIXTURES = {
       import { produce } from 'immer';
       import { marked } from 'marked';
       import { h } from 'preact';
-      import fc from 'fast-check';
+      import * as fc from 'fast-check';
       log(z.object({ a: z.number() }).safeParse({ a: 'x' }).error.issues, Object.keys(z).length);
       log(parse('a: [1]'), YAML.stringify({ b: 2 }), produce({ n: 1 }, (draft) => void draft.n++));
       log(marked('# a *b*'), h('p', { id: 1 }).props, await fc.sample(fc.array(fc.nat()), { seed: 1, numRuns: 2 }));`,

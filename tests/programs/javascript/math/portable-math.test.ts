@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { POWER } from '../../../../programs/javascript/loader/rewrite-powers.js';
 import * as exponentials from '../../../../programs/javascript/math/exponentials.js';

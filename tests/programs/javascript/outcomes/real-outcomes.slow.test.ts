@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { defineScenario, runScenario } from '../../../../harness/index.js';
 import { definePrograms, inMacrotask } from '../../../../host/api/runtime.js';

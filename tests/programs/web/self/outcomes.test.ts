@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareOutcomes } from '../../../../programs/web/self/outcomes/compare-outcomes.js';
 import { FieldRules } from '../../../../programs/web/self/outcomes/field-rules.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { runScenario, withSettings } from '../../../../harness/index.js';
 import { isLogout } from '../../../../programs/web/self/check/is-logout.js';

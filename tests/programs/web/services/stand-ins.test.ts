@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { http, smtp } from '../../../../host/api/runtime.js';
 import { SmtpSession } from '../../../../programs/web/services/stand-ins/smtp-session.js';

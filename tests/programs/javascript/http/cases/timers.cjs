@@ -44,16 +44,7 @@ runCases({
     return fields(timer.unref());
   },
   overflow: () => warningsOf(() => clearTimeout(setTimeout(() => {}, 2 ** 32))),
-  async enrolledObjects() {
-    if (timers.enroll === undefined) return 'removed from Node';
-    const [kept, dropped] = [{}, { _onTimeout: () => console.log('a cancelled timer has fired') }];
-    return warningsOf(async () => {
-      for (const item of [dropped, kept]) timers.enroll(item, 2);
-      timers._unrefActive(dropped);
-      timers.unenroll(dropped);
-      await afterCalls(1, (call) => timers.active(Object.assign(kept, { _onTimeout: call })));
-    });
-  },
+  removedFunctions: () => ['enroll', 'unenroll', 'active', '_unrefActive'].filter((name) => name in timers),
   async deletedGlobal() {
     delete globalThis.setInterval;
     return Object.keys(globalThis).includes('setInterval');

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { postgres } from '../../../../../host/api/runtime.js';
 import { expectedAt, isModelled, PERIOD, PERIODS, plans, UNTIL } from '../../../../engine/faults/laws/interval-law.js';

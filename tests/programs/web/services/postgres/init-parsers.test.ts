@@ -1,5 +1,5 @@
 import { join, relative } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { UsageError } from '../../../../../base/errors.js';
 import { filesOfFolder, upSection } from '../../../../../programs/web/services/postgres/init/migrations.js';

@@ -1,6 +1,6 @@
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { definePrograms, postgres } from '../../../../../host/api/runtime.js';
 import { POSTGRES_PROTOCOL } from '../../../../../programs/web/services/postgres/labels.js';

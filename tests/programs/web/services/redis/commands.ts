@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CONNECTIONS, mayBlock, type Step } from './compare.js';
 
 // In a template, `$name` is a word from a pool, `a|b` is a choice, `a,b` is two words, `?a` is optional, and `+a`

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { CommandTable } from '../../../../../programs/web/services/redis/command.js';
 import { allCommands } from '../../../../../programs/web/services/redis/commands/all-commands.js';

@@ -1,5 +1,5 @@
 import { delimiter } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { redis } from '../../../../../host/api/runtime.js';
 import { NIGHTLY } from '../../../../optional.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { encode, orError, RedisError } from '../../../../../programs/web/services/redis/reply.js';
 import { RequestParser } from '../../../../../programs/web/services/redis/request-parser.js';

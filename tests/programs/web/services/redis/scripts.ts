@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Lua expressions whose values must be the same as in Redis, one per line. */
 const EXPRESSIONS = String.raw`

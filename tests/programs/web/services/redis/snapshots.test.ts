@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { planNotes } from '../../../../../harness/run/plan-notes.js';
 import { redis, type RedisOptions } from '../../../../../host/api/runtime.js';

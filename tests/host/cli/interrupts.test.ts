@@ -78,7 +78,7 @@ describe('closing the terminal', () => {
   });
   it('stops the rendering of a page, and leaves nothing behind', async () => {
     const argv = ['open', 'raft/leader-crash', ...HOURS];
-    // Node 22 and later would keep their compile cache in the temporary folder.
+    // Node would keep its compile cache in the temporary folder.
     const env = { TMPDIR: place.folder, NODE_DISABLE_COMPILE_CACHE: '1' };
     expect(await place.interrupted(argv, RUNNING, 'SIGHUP', env)).toMatchObject({
       status: 0,

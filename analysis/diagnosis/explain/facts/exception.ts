@@ -58,7 +58,7 @@ function verbOf({ failed: { violations, result } }: FailingRepro): string {
 
 /**
  * Repeats the run to find the `throw` of an error that has no program code in its stack. That needs V8's debugger, which
- * aborts a process of vitest on Node 24, so it is done only in our own workers. Only they have `progress`.
+ * can abort a process of vitest, so it is done only in our own workers. Only they have `progress`.
  */
 function throwSite(event: number, { scenario, repro, options }: FailingRepro): readonly StackFrame[] {
   if (options.host?.progress === undefined) return [];

@@ -8,7 +8,7 @@ export const PRELUDE = `
     try { console.log(await call() ?? 'ok'); } catch (error) { console.log(error[field]); }
   };`;
 
-/** Bodies of async functions, with the lines that they print on Node 20 in an empty directory, as an ordinary user. */
+/** Bodies of async functions, with the lines that they print on Node in an empty directory, as an ordinary user. */
 export const CASES: Readonly<Record<string, readonly [body: string, printed: readonly string[]]>> = {
   'names the invalid argument and its value': [
     `await attempt(() => fs.renameSync('a', 1), 'message');

@@ -228,7 +228,7 @@ export const LOCAL_PROGRAMS: Readonly<Record<string, (log: Log, path: string) =>
     const resolver = new dns.Resolver();
     const report = async (query: Promise<unknown>): Promise<void> => {
       const result = await query.catch((error: Error) => error.message);
-      // Node 24 adds `type` to some records, and the order of their fields does not matter.
+      // Node adds `type` to some records, and the order of their fields does not matter.
       const fields = 'address ttl priority weight port name exchange nsname hostmaster serial minttl value entries';
       log(JSON.stringify(result, fields.split(' ')));
     };

@@ -103,7 +103,7 @@ describe('bin/splitbrain.js', () => {
     const pretend = `data:text/javascript,Object.defineProperty(process,'versions',{value:{node:'18.20.4'}})`;
     const done = launch(['list'], { node: ['--import', pretend] });
     expect([done.status, done.stdout, oneLine(done.stderr)]).toEqual([2, '', true]);
-    expect(done.stderr).toMatch(/20\.19.*18\.20\.4/);
+    expect(done.stderr).toMatch(/Node 26.*18\.20\.4/);
   });
 
   it('tolerates a closed pipe', () => {

@@ -2,8 +2,6 @@ import { readFileSync } from 'node:fs';
 import { UsageError } from '../errors.js';
 
 const RAISE_HINT = 'raise the limit or use fewer workers; Node reserves much more virtual memory than it uses';
-const WASM_HINT =
-  'set NODE_OPTIONS=--disable-wasm-trap-handler; without it, Node reserves 10 GB for each WebAssembly memory';
 
 /** Returns the first number after a label in one of Linux's files about this process. */
 function numberIn(file: 'limits' | 'status', label: string): number | undefined {
@@ -27,9 +25,9 @@ export function addressSpaceUsed(): number {
 }
 
 /** @param what the thing that does not fit, such as `a worker thread` */
-export function addressSpaceError(what: string, hint = RAISE_HINT): UsageError {
+export function addressSpaceError(what: string): UsageError {
   const message = `the limit on virtual memory (ulimit -v ${addressSpaceLimit() / 1024}) leaves no room for ${what}`;
-  return new UsageError('address-space', message, hint);
+  return new UsageError('address-space', message, RAISE_HINT);
 }
 
 /**
@@ -41,5 +39,5 @@ export function asAddressSpaceError(error: unknown, who: string): UsageError | u
   const isWasm = /WebAssembly.*allocate (Wasm )?memory/.test(error.message);
   if ((!isWasm && error.message !== 'Array buffer allocation failed') || addressSpaceLimit() === Infinity)
     return undefined;
-  return addressSpaceError(`the memory that ${who} asks for`, isWasm ? WASM_HINT : RAISE_HINT);
+  return addressSpaceError(`the memory that ${who} asks for`);
 }

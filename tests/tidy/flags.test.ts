@@ -6,7 +6,7 @@ import { readTree } from './repository.js';
 
 /** Flags of Node.js, npm, TypeScript, Cargo, pg_isready, Redis and ping that the sources mention. */
 const FOREIGN =
-  /^--(?:max-old-space-size|no-addons|disable-wasm-trap-handler|(?:experimental-)?permission|allow-(?:fs-read|worker)|inspect(?:-port)?|input-type|loader|require|save-dev|quiet|sentinel|prefix|target|apple-time)$/;
+  /^--(?:max-old-space-size|no-addons|(?:experimental-)?permission|allow-(?:fs-read|worker)|inspect(?:-port)?|input-type|loader|require|save-dev|quiet|sentinel|prefix|target|apple-time)$/;
 const SOURCE = /^(?!tests\/|bench\/|bin\/|tools\/)[^.]+\/.+\.tsx?$/;
 /** Files that hold the command line of another program, such as `redis-server` or `cargo`. */
 const OTHER_PROGRAM =

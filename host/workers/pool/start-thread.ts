@@ -8,7 +8,9 @@ const MIB = 2 ** 20;
 /** Under `ulimit -v`, a thread reserves this much for compiled code, instead of V8's much larger default. */
 const CODE_RANGE_MB = 64;
 /** The virtual memory that a thread needs to start: its code range, its stack, a malloc arena and a small heap. */
-const THREAD_BYTES = 320 * MIB;
+const THREAD_BYTES = 640 * MIB;
+/** The part of that memory which the heap may use. */
+const SMALL_HEAP_BYTES = 80 * MIB;
 
 /** The number of threads that may not have reserved their memory yet. */
 let starting = 0;
@@ -51,7 +53,7 @@ function limitsOfNextThread(): ResourceLimits {
   if (limit === Infinity) return {};
   const room = limit - addressSpaceUsed() - (starting + 1) * THREAD_BYTES;
   if (room < 0) throw addressSpaceError('a worker thread');
-  const heapBytes = THREAD_BYTES / 4 + room / 2;
+  const heapBytes = SMALL_HEAP_BYTES + room / 2;
   const isReduced = heapBytes < getHeapStatistics().heap_size_limit;
   return { codeRangeSizeMb: CODE_RANGE_MB, ...(isReduced && { maxOldGenerationSizeMb: Math.floor(heapBytes / MIB) }) };
 }

@@ -1,10 +1,10 @@
 // A user's model, or function of the history, works in every command.
 
-import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { STOCK_FIELDS, writeStockYaml } from './stock-files.js';
+import { vitestResults } from './vitest-results.js';
 import { Workplace } from './workplace.js';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
@@ -118,11 +118,7 @@ it('an exported test fails until the bug is fixed', async () => {
       test.replaceAll(/(oversell'?: '?)true/g, '$1false').replace('runs: 200', 'runs: 5'),
     );
   }
-  const vitest = [`${ROOT}/node_modules/vitest/vitest.mjs`, 'run', '--no-isolate', '--maxWorkers=1', '--reporter=json'];
-  const { stdout } = spawnSync(process.execPath, vitest, { cwd: place.folder, encoding: 'utf8' });
-  const { testResults } = JSON.parse(stdout) as {
-    testResults: { name: string; message: string; assertionResults: { failureMessages: string[] }[] }[];
-  };
+  const testResults = vitestResults(place);
   expect(testResults).toHaveLength(2 * FORMS.length);
   for (const { name, message, assertionResults } of testResults) {
     const failures = assertionResults.map(({ failureMessages }) => failureMessages.join());

@@ -222,17 +222,16 @@ const underLimit = (limit: number, ...args: string[]) =>
     encoding: 'utf8',
   });
 
+const ALLOCATE = 'for (const all = []; ; ) all.push(new Array(1e5).fill(0));';
 const WASM = 'new WebAssembly.Memory({ initial: 1 });';
-/** Recent versions of Node reserve less for a WebAssembly memory if the address space is limited. */
-const wasmFits = underLimit(4_000_000, '-e', WASM).status === 0;
 
-it
-  .runIf(process.platform === 'linux')
-  .each([
-    [4_000_000, "require('http').createServer().listen(80);", 0, ''],
-    wasmFits ? [4_000_000, WASM, 0, ''] : [4_000_000, WASM, 2, '--disable-wasm-trap-handler'],
-    [2_000_000, 'for (const all = []; ; ) all.push(new Array(1e5).fill(0));', 2, '(ulimit -v 2000000) leaves no room'],
-  ])('under ulimit -v %i, `%s` passes or names the limit', (limit, program, expected, message) => {
+it.runIf(process.platform === 'linux').each([
+  [4_000_000, "require('http').createServer().listen(80);", 0, ''],
+  [4_000_000, WASM, 2, '(ulimit -v 4000000) leaves no room'],
+  [16_000_000, WASM, 0, ''],
+  [2_000_000, ALLOCATE, 2, '(ulimit -v 2000000) leaves no room for a worker thread'],
+  [2_500_000, ALLOCATE, 2, '(ulimit -v 2500000) leaves no room for a larger heap'],
+])('under ulimit -v %i, `%s` passes or names the limit', (limit, program, expected, message) => {
   const { status, stderr } = underLimit(limit, `${root}bin/splitbrain.js`, 'run', scenarioWith('limited', program));
   expect([status, stderr]).toEqual([expected, expect.stringContaining(message)]);
 });

@@ -1,11 +1,11 @@
 // Every command accepts a scenario in each form that `run` accepts.
 
-import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { MutateReport } from '../../../analysis/report/json/mutate-report.js';
 import { RELAY_FIELDS, RELAY_PROTOCOL, writeRelayYaml } from './relay-files.js';
+import { vitestResults } from './vitest-results.js';
 import { Workplace } from './workplace.js';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
@@ -157,11 +157,7 @@ it('the exported test of each form, and of a script, fails until the bug is fixe
     place.write(`broken-${i}.test.ts`, test);
     place.write(`fixed-${i}.test.ts`, fixed);
   }
-  const vitest = [`${ROOT}/node_modules/vitest/vitest.mjs`, 'run', '--no-isolate', '--maxWorkers=1', '--reporter=json'];
-  const { stdout } = spawnSync(process.execPath, vitest, { cwd: place.folder, encoding: 'utf8' });
-  const { testResults } = JSON.parse(stdout) as {
-    testResults: { name: string; message: string; assertionResults: { failureMessages: string[] }[] }[];
-  };
+  const testResults = vitestResults(place);
   expect(testResults).toHaveLength(2 * targets.length);
   for (const { name, message, assertionResults } of testResults) {
     const failures = assertionResults.map(({ failureMessages }) => failureMessages.join());

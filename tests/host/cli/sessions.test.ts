@@ -1,12 +1,12 @@
 // A user's session works in every command, with a broken and with a correct system.
 
-import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
 import { NIGHTLY } from '../../optional.js';
 import { fenceFile, INCREMENT, UNFENCED_INCREMENT } from './fence-file.js';
+import { vitestResults } from './vitest-results.js';
 import { Workplace } from './workplace.js';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
@@ -147,11 +147,7 @@ it('an exported test fails until the bug is fixed', NIGHTLY, async () => {
   const { stdout: test } = await place.run(['export', latestRepro(), '--to', 'test']);
   place.write('broken.test.ts', test);
   place.write('fixed.test.ts', test.replace('./unfenced', './fence'));
-  const vitest = [`${ROOT}/node_modules/vitest/vitest.mjs`, 'run', '--no-isolate', '--maxWorkers=1', '--reporter=json'];
-  const { stdout } = spawnSync(process.execPath, vitest, { cwd: place.folder, encoding: 'utf8' });
-  const { testResults } = JSON.parse(stdout) as {
-    testResults: { name: string; assertionResults: { failureMessages: string[] }[] }[];
-  };
+  const testResults = vitestResults(place);
   const failuresOf = (file: string): string[] =>
     testResults.find(({ name }) => name.endsWith(file))!.assertionResults.map((test) => test.failureMessages.join());
   expect(failuresOf('broken.test.ts')).toEqual([expect.stringContaining(LOST_UPDATE)]);

@@ -11,9 +11,9 @@ import { seedWarnings } from '../../../host/tasks/study/seeds/seed-warnings.js';
 const SAMPLES = 4_000;
 const SEEDS = [2, 3, 5, 10, 20, 30];
 const RESOLUTION = 2 ** 30;
-const uniforms = fc
-  .sample(fc.noBias(fc.integer({ min: 1, max: RESOLUTION - 1 })), { seed: 1, numRuns: 30 * SAMPLES })
-  .map((integer) => integer / RESOLUTION);
+const uniforms = (
+  await fc.sample(fc.noBias(fc.integer({ min: 1, max: RESOLUTION - 1 })), { seed: 1, numRuns: 30 * SAMPLES })
+).map((integer) => integer / RESOLUTION);
 
 /** Each distribution is given by its quantile function. A peak is 10 ms wide. */
 function peaks(first: number, second: number, fractionOfSecond: number) {

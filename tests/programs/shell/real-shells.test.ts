@@ -41,11 +41,12 @@ function ourResult(dialect: Dialect, text: string, folder: string): string | und
   }
 }
 
-function compare(shell: string, dialect: Dialect, count: number) {
+async function compare(shell: string, dialect: Dialect, count: number) {
   const folder = folderWith(FILES);
-  const all = fc
-    .sample(scripts, { seed: 1, numRuns: count })
-    .map((text) => ({ text, ours: ourResult(dialect, text, folder) }));
+  const all = (await fc.sample(scripts, { seed: 1, numRuns: count })).map((text) => ({
+    text,
+    ours: ourResult(dialect, text, folder),
+  }));
   const accepted = all.filter(({ ours }) => ours !== undefined);
   const real = realResults(
     shell,
@@ -69,8 +70,8 @@ for (const [shell, dialect] of [
 ] as const)
   test.skipIf(!has(shell))(
     `a generated script has the output and the status that ${shell} gives, or is refused`,
-    () => {
-      const { differences, refused } = compare(shell, dialect, RUNS);
+    async () => {
+      const { differences, refused } = await compare(shell, dialect, RUNS);
       if (process.env['SOAK']) console.log(`${shell}: ${refused} of ${RUNS} scripts are refused`);
       expect(differences.slice(0, 5)).toEqual([]);
       expect(refused / RUNS).toBeLessThan(REFUSED_FRACTION_MAX);
@@ -97,7 +98,7 @@ test("a missing variable ends a child's shell, or only its subshell", async () =
   expect(printed(run)).toEqual(['true yes']);
 });
 
-test.skipIf(!has('bash'))('the comparison notices a wrong command', () => {
+test.skipIf(!has('bash'))('the comparison notices a wrong command', async () => {
   const faulty = { ...BASH, commands: { ...BASH.commands, echo: SH.commands['echo']! } };
-  expect(compare('bash', faulty, 60).differences).not.toEqual([]);
+  expect((await compare('bash', faulty, 60)).differences).not.toEqual([]);
 });

@@ -95,9 +95,9 @@ describe('exchanges', () => {
     const keys = (...words: string[]) =>
       fc.array(fc.constantFrom(...words), { maxLength: 4 }).map((all) => all.join('.'));
     const patterns = await fc.sample(keys('a', 'b+', '', '*', '#'), { seed: 1, numRuns: 60 });
-    const script = fc
-      .sample(keys('a', 'b+', 'bb', ''), { seed: 1, numRuns: 60 })
-      .map((key, i) => publish(5 * i, key, i));
+    const script = (await fc.sample(keys('a', 'b+', 'bb', ''), { seed: 1, numRuns: 60 })).map((key, i) =>
+      publish(5 * i, key, i),
+    );
     const queues = patterns.map((pattern, i) => ({ name: `q${i}`, bindings: [pattern] }));
     expect(run(system({ queues }, { script })).values('published')).toHaveLength(60);
   });

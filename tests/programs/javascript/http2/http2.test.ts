@@ -55,9 +55,9 @@ test('a server survives corrupted frames, and keeps serving', async () => {
     fc.constantFrom(0, 1, 4, 5, 6, 8, 12).chain((length) => fc.uint8Array({ minLength: length, maxLength: length })),
   );
   const frame = fc.tuple(fc.nat(12), fc.constantFrom(0, 1, 4, 5, 8, 12, 36), fc.nat(3), payload);
-  const inputs = fc
-    .sample(fc.array(frame, { minLength: 1, maxLength: 4 }), { seed: 1, numRuns: 400 })
-    .map((frames) => Buffer.concat([opening, ...frames.map((one) => encodeFrame(...one))]).toString('hex'));
+  const inputs = (await fc.sample(fc.array(frame, { minLength: 1, maxLength: 4 }), { seed: 1, numRuns: 400 })).map(
+    (frames) => Buffer.concat([opening, ...frames.map((one) => encodeFrame(...one))]).toString('hex'),
+  );
   const run = await runPrograms(`
     const http2 = require('http2');
     const errors = new Set();

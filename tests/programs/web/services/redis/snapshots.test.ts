@@ -37,7 +37,7 @@ const crash = (at: `${number}${'ms' | 's'}`, scope: 'process' | 'machine' = 'pro
   ({ do: 'crash', target, scope, at, for: '100ms' }) as const;
 const SHUTDOWN = { do: 'shutdown', target: 'db', at: '500ms', for: '100ms' } as const;
 
-describe.skipIf(lacksRedis())('compared with redis-server 7.0 and its defaults', () => {
+describe.skipIf(lacksRedis())('compared with redis-server 7.0 and its defaults', async () => {
   interface Driver {
     send(commands: string): Promise<string>;
     sleep(ms: number): Promise<unknown>;
@@ -106,9 +106,9 @@ describe.skipIf(lacksRedis())('compared with redis-server 7.0 and its defaults',
   ];
   const ends = ['SIGTERM', 'SIGKILL', 'SIGKILL', 'SHUTDOWN', 'SHUTDOWN NOSAVE', 'INCR n; SHUTDOWN SAVE'];
   const step = fc.oneof(...[writes, writes, writes, saves, others, ends, ends].map((all) => fc.constantFrom(...all)));
-  const sequences = fc
-    .sample(fc.noBias(fc.array(step, { minLength: 25, maxLength: 25 })), { seed: 1, numRuns })
-    .map((steps) => [...steps, 'INCR n', 'SIGTERM']);
+  const sequences = (
+    await fc.sample(fc.noBias(fc.array(step, { minLength: 25, maxLength: 25 })), { seed: 1, numRuns })
+  ).map((steps) => [...steps, 'INCR n', 'SIGTERM']);
 
   it('keeps and loses the same keys', { timeout: 300_000 + 2000 * numRuns }, async () => {
     const real: string[][] = [];

@@ -14,7 +14,7 @@ export function fuzz(
   env: Readonly<Record<string, string>> = {},
   outside = '',
 ): { readonly status: number | null; readonly report: FuzzReport; readonly stderr: string } {
-  place.write('toy.ts', toyScenario({ onTimer, outside }));
+  place.write('toy.ts', toyScenario({ onTimer, outside, world: "notChecked: { results: 'it has no clients' }" }));
   const argv = `fuzz toy.ts ${seeds} --keep-going --no-shrink --json`.split(' ');
   const { status, stdout, stderr } = place.spawn(argv, { env });
   return { status, report: JSON.parse(stdout) as FuzzReport, stderr };

@@ -93,10 +93,9 @@ export class ReadRecorder {
       const path = resolve(dirname(filename ?? id ?? '.'), String(request));
       for (const ending of REQUIRED_ENDINGS) this.note(path + ending, DETAIL.existence);
     });
-    // Newer versions of Node also read an imported module without `fs`, but they have this hook.
-    type Resolved = { readonly url: string };
-    (Reflect.get(Module, 'registerHooks') as AnyFunction | undefined)?.({
-      resolve: (specifier: string, context: object, next: (specifier: string, context: object) => Resolved) => {
+    // Node also reads an imported module without `fs`.
+    Module.registerHooks({
+      resolve: (specifier, context, next) => {
         const resolved = next(specifier, context);
         if (resolved.url.startsWith('file:')) this.note(new URL(resolved.url), DETAIL.contents);
         return resolved;

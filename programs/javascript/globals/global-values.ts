@@ -25,7 +25,7 @@ export function globalValuePatches(): Patch[] {
     own('process', processModule),
     own('console', consoleObject),
     own('crypto', webCrypto),
-    ...('navigator' in globalThis ? [own('navigator', navigatorObject)] : []),
+    own('navigator', navigatorObject),
     ...members(timerFunctions, 'setTimeout setInterval setImmediate clearTimeout clearInterval clearImmediate'),
     ...members(messaging, 'MessageChannel MessagePort BroadcastChannel'),
     // `node:assert` colours its messages if the real standard error is a terminal.

@@ -11,7 +11,7 @@ export type Argon2Input = Readonly<
     Record<'hashLength' | 'm' | 't' | 'p' | 'version' | 'type', number>
 >;
 
-/** Computes a hash with OpenSSL where Node offers that (from 24.7), and otherwise with a slower library. */
+/** Computes a hash with OpenSSL, or for the older version of Argon2, with a slower library. */
 export const argon2Hash = withHashCache('argon2 addon', (input: Argon2Input): Buffer => {
   const { password, salt, secret, data, hashLength, m, t, p, version } = input;
   const type = ARGON2_TYPES[input.type];
@@ -21,10 +21,9 @@ export const argon2Hash = withHashCache('argon2 addon', (input: Argon2Input): Bu
   if (t < 1) throw new Error('Time cost is too small');
   if (p < 1) throw new Error('Too few lanes');
   if (type === undefined) throw new Error('There is no such version of Argon2');
-  const native = Reflect.get(crypto, 'argon2Sync') as ((type: string, parameters: object) => Buffer) | undefined;
-  if (native !== undefined && version === 0x13) {
+  if (version === 0x13) {
     const costs = { memory: m, passes: t, parallelism: p };
-    return native(type, {
+    return crypto.argon2Sync(type, {
       ...costs,
       message: password,
       nonce: salt,

@@ -54,6 +54,9 @@ describe('a default campaign', () => {
   );
 });
 
+/** Without this claim, losing two of the three voters is already excused as the loss of a duty. */
+const CLAIMS_OUTAGES = { swarm: { permanent: true } };
+
 describe('without the declaration', () => {
   it('the restarts of the family membership count as crashes', () => {
     const outcomes = [...campaign(changing({ membership: undefined, swarm: { families: ['membership'] } }), 5)];
@@ -74,6 +77,7 @@ describe('without the declaration', () => {
       membership: undefined,
       check: undefined,
       protocol: { ...changingRaft, position: undefined, onRequest },
+      ...CLAIMS_OUTAGES,
       ...more,
     });
     const script = [{ at: seconds(1), client: 'c9', request, args: args ?? { server: 'n3' } }];
@@ -85,7 +89,7 @@ describe('without the declaration', () => {
 });
 
 it('a stall in an outage only warns if the scenario has "membership", but no node declares its voters', () => {
-  const scenario = changing({ protocol: { ...changingRaft, position: () => null } });
+  const scenario = changing({ protocol: { ...changingRaft, position: () => null }, ...CLAIMS_OUTAGES });
   const faults = [{ do: 'crash', whom: ['n1', 'n2'], at: seconds(2) }];
   const repro = reproOf({ scenario, seed: '1', property: 'progress', digest: null }, {}, { faults });
   const { verdict, warnings } = runRepro(scenario, { ...repro, fuzzed: true });

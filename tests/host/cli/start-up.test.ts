@@ -7,8 +7,8 @@ import { toyScenario, Workplace } from './workplace.js';
 const bin = fileURLToPath(new URL('../../../bin/splitbrain.js', import.meta.url));
 
 // The bundler puts a comment with the source path before each module's code.
-const HOOKS = `export async function load(url, context, next) {
-  const loaded = await next(url, context);
+const HOOKS = `export function load(url, context, next) {
+  const loaded = next(url, context);
   const [heavy] = /^.. (harness.schema|engine.simulation|protocols.raft|node_modules.(?:zod|preact)).*/m.exec(loaded.source ?? '') ?? [];
   if (heavy !== undefined) throw new Error('loads ' + url + ' with ' + heavy);
   return loaded;
@@ -23,6 +23,8 @@ const PRINT_LOADED = `import { Session } from 'node:inspector';
   session.disconnect();`;
 
 const asModule = (code: string): string => `data:text/javascript,${encodeURIComponent(code)}`;
+const registering = (hooks: string): string =>
+  asModule(`import { registerHooks } from 'node:module'; ${hooks}; registerHooks({ load });`);
 
 const HISTORY = ['invoke', 'ok'].map(
   (type, index) => `{"index":${index},"time":0,"type":"${type}","process":0,"f":"read","value":null}`,
@@ -31,9 +33,8 @@ const HISTORY = ['invoke', 'ok'].map(
 it.each([['--help'], ['check', '-', '--model', 'register']])(
   '%s does not load the slow modules: scenarios, protocols, the engine and HTML rendering',
   (...words) => {
-    const register = `import { register } from 'node:module'; register(${JSON.stringify(asModule(HOOKS))});`;
     const options = { encoding: 'utf8', input: HISTORY.join('\n') } as const;
-    const run = spawnSync(process.execPath, ['--import', asModule(register), bin, ...words], options);
+    const run = spawnSync(process.execPath, ['--import', registering(HOOKS), bin, ...words], options);
     expect(run.stderr).toBe('');
     expect(run.status).toBe(0);
   },
@@ -84,8 +85,7 @@ it('a campaign does not load the catalogue for `defineScenario` either', ({ onTe
       writeSync(2, url + '\\n');
       return next(url, context);
     }`;
-  const register = `import { register } from 'node:module'; register(${JSON.stringify(asModule(hooks))});`;
-  const words = ['--import', asModule(register), bin, 'fuzz', 'toy.ts', '--runs', '2'];
+  const words = ['--import', registering(hooks), bin, 'fuzz', 'toy.ts', '--runs', '2'];
   const { stderr } = spawnSync(process.execPath, words, { encoding: 'utf8', cwd: place.folder });
   // This job evaluates the user's file a second time.
   expect(stderr).toMatch(/\/outside-state-job-/);

@@ -1,24 +1,23 @@
 import { readFileSync } from 'node:fs';
-import Module from 'node:module';
+import Module, { type ResolveHookSync } from 'node:module';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { WORKING_DIRECTORY } from '../../../../programs/javascript/fs/project-image.js';
 import type { ChildSetup } from '../calls.js';
 import { override } from './override.js';
 
-interface Importer {
-  readonly parentURL?: string | undefined;
-}
-type Next = (specifier: string, importer?: Importer) => Promise<unknown>;
-
-/** The hook for `import`. Node runs it on another thread, from its text, so it must not refer to anything outside. */
-function resolveHook(urls: Readonly<Record<string, string>>) {
-  const firstImporters = new Map<string, Importer>();
-  return (specifier: string, { parentURL }: Importer, next: Next): Promise<unknown> => {
-    if (!Object.hasOwn(urls, specifier)) return next(specifier);
-    if (!firstImporters.has(specifier)) firstImporters.set(specifier, { parentURL });
-    if (urls[specifier] !== parentURL) return next(urls[specifier]!);
-    return next(specifier).catch(() => next(specifier, firstImporters.get(specifier)));
+/** Returns the hook for `import`. A replacement that imports the module which it replaces gets the real one. */
+function resolveHook(urls: Readonly<Record<string, string>>): ResolveHookSync {
+  const firstImporters = new Map<string, string | undefined>();
+  return (specifier, context, next) => {
+    if (!Object.hasOwn(urls, specifier) || context.conditions.includes('require')) return next(specifier, context);
+    if (!firstImporters.has(specifier)) firstImporters.set(specifier, context.parentURL);
+    if (urls[specifier] !== context.parentURL) return next(urls[specifier]!, context);
+    try {
+      return next(specifier, context);
+    } catch {
+      return next(specifier, { ...context, parentURL: firstImporters.get(specifier) });
+    }
   };
 }
 
@@ -39,16 +38,14 @@ export function redirectModules({ file, replacements, root }: ChildSetup, projec
     try {
       return resolve(request, parent, ...rest);
     } catch (error) {
-      // The importer of an `import` is known only on the hook's thread, so the main file stands in for it.
+      // The importer of an `import` is known only to the hook, so the main file stands in for it.
       if (isReplaced) return resolve(request, parent, false, { paths: [dirname(firstImporters.get(request) ?? file)] });
       if (project === undefined || !`${request}/`.startsWith(`${data}/`)) throw error;
       return resolve(project + request.slice(data.length), parent, ...rest);
     }
   });
-  const urls = Object.entries(replacements).map(([name, file]) => [name, pathToFileURL(file).href]);
-  if (urls.length === 0) return;
-  const code = `export const resolve = (${String(resolveHook)})(${JSON.stringify(Object.fromEntries(urls))});`;
-  Module.register(`data:text/javascript,${encodeURIComponent(code)}`);
+  const urls = Object.entries(replacements).map(([name, file]) => [name, pathToFileURL(file).href] as const);
+  if (urls.length > 0) Module.registerHooks({ resolve: resolveHook(Object.fromEntries(urls)) });
 }
 
 /** Returns the function that runs a TypeScript program. Files that tsc compiled for the simulation run as that output. */

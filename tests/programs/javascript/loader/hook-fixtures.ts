@@ -1,4 +1,3 @@
-import Module from 'node:module';
 import type { Fixture } from './same-as-node.js';
 
 const NAMING = 'module.exports = __filename;';
@@ -16,7 +15,7 @@ const hooksWith = (kind: string, wait: string): string => `
     return { ...loaded, source: String(loaded.source).replace('VALUE', value) };
   }`;
 
-export const SYNCHRONOUS_HOOKS: Fixture = {
+const SYNCHRONOUS_HOOKS: Fixture = {
   'main.mjs': `
     import { createRequire, registerHooks } from 'node:module';
     const value = 7;
@@ -104,7 +103,7 @@ export const HOOK_FIXTURES: Record<string, Fixture> = {
       fs.rmSync(folder, { recursive: true });`,
     'c.cjs': '',
   },
-  ...('registerHooks' in Module && { 'module.registerHooks': SYNCHRONOUS_HOOKS }),
+  'module.registerHooks': SYNCHRONOUS_HOOKS,
   'the wrapper': {
     'main.js': `
       const { wrapper } = require('module'), [head] = wrapper;

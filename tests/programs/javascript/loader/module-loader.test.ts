@@ -4,7 +4,6 @@ import { describe, expect, test } from 'vitest';
 import { UsageError } from '../../../../engine/index.js';
 import { folderWith, printed, runPrograms } from '../../programs.js';
 import { lacksPackages } from '../../test-packages.js';
-import { SYNCHRONOUS_HOOKS } from './hook-fixtures.js';
 
 describe('the modules of a program', () => {
   test('are separate in each process', async () => {
@@ -28,11 +27,6 @@ describe('the modules of a program', () => {
     };
     const run = await runPrograms(files, { nodes: 2 });
     expect([printed(run, 'n1'), printed(run, 'n2')]).toEqual([['hooked'], ['plain']]);
-  });
-
-  test('have module.registerHooks on every version of Node', async () => {
-    const files = { 'start.js': `globalThis.log = console.log; import('./main.mjs');`, ...SYNCHRONOUS_HOOKS };
-    expect(printed(await runPrograms(files))).toEqual(['7 7 / /', 'ERR_MODULE_NOT_FOUND']);
   });
 
   test('are the same under the working directory and under __dirname', async () => {

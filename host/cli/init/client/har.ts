@@ -163,11 +163,13 @@ function validatedEntries(file: string): RecordedEntry[] {
     for (const field of fields) delete (properties![field] as SchemaObject).format;
     return {
       ...schema,
+      // The validator lacks draft 6, in which the schemas are written. Draft 7 only adds keywords.
+      $schema: 'http://json-schema.org/draft-07/schema#',
       required: required.filter((field) => fields.includes(field) && !OPTIONAL_FIELDS.includes(field)),
       properties: Object.fromEntries(fields.map((field) => [field, properties![field]!])),
     };
   });
-  const validator = new Validator(root!, { defaultDraft: '7' });
+  const validator = new Validator(root!);
   for (const part of parts) validator.addSchema(part);
   const error = validator.validate(data).errors.at(-1);
   if (error !== undefined) throw invalid(`at ${error.instanceLocation.slice(2) || 'the top'}: ${error.error}`);

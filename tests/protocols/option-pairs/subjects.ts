@@ -102,6 +102,11 @@ export const SUBJECTS: readonly Subject[] = [
         waives: ['check'],
         readme: 'unless the leader was deposed without knowing it',
       },
+      {
+        applies: ({ yieldsToHigherEpoch }) => yieldsToHigherEpoch === false,
+        waives: ['progress'],
+        readme: 'With `yieldsToHigherEpoch: false`, the node stays behind instead',
+      },
       TOO_FEW_SESSIONS,
     ],
   },

@@ -15,11 +15,11 @@ describe.each([
   { name: 'redlock', file: 'scenario.js', seed: '38', property: 'mutual exclusion', control: 'CHECK_EXPIRY' },
   { name: 'liferaft', file: 'scenario.js', seed: '2', property: 'one leader a term', control: 'DROP_DUPLICATES' },
   { name: 'tinyraft', file: 'scenario.yaml', seed: '62', property: 'Election Safety', control: 'STORE_FIRST' },
-  { name: 'yjs', file: 'scenario.yaml', seed: '14', property: 'Convergence', control: 'UPGRADED' },
+  { name: 'yjs', file: 'scenario.yaml', seed: '9', property: 'Convergence', control: 'UPGRADED' },
   {
     name: 'collabs',
     file: 'scenario.yaml',
-    seed: '36',
+    seed: '18',
     property: 'no-exceptions',
     control: 'RESEND_MESSAGES',
     checked: 'Convergence',

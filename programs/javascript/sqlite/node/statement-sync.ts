@@ -49,8 +49,13 @@ export class StatementSync {
   }
 
   get(...args: unknown[]): unknown {
-    // As in Node, a commit that fails after the first row, such as that of `INSERT … RETURNING`, is not reported.
-    return this.#execute(args, (compiled) => (compiled.step() ? this.#row(compiled) : undefined));
+    return this.#execute(args, (compiled) => {
+      if (!compiled.step()) return undefined;
+      const row = this.#row(compiled);
+      // The commit of `INSERT … RETURNING` can fail after the first row.
+      compiled.finish();
+      return row;
+    });
   }
 
   all(...args: unknown[]): unknown[] {
@@ -189,7 +194,11 @@ function indexesByName(parameters: readonly (string | null)[], allowsBareNames: 
 
 function bind(compiled: Statement, index: number, given: unknown): void {
   const value =
-    typeof given === 'boolean' ? BigInt(given) : types.isAnyArrayBuffer(given) ? new Uint8Array(given) : given;
+    typeof given === 'boolean'
+      ? BigInt(given)
+      : types.isAnyArrayBuffer(given)
+        ? new Uint8Array(given)
+        : (given ?? null);
   if (!isSqlValue(value)) {
     if (typeof value === 'bigint')
       throw nodeError(TypeError, 'ERR_INVALID_ARG_VALUE', 'BigInt value is too large to bind.');

@@ -14,7 +14,7 @@ export async function expectLikeNode(name: string): Promise<void> {
     'server.cjs': source('server.cjs'),
     'http2-exchange.cjs': source('http2-exchange.cjs'),
   };
-  const command = ['--experimental-websocket', join(folderWith(files), 'main.cjs')];
+  const command = [join(folderWith(files), 'main.cjs')];
   const { stdout } = await promisify(execFile)(process.execPath, command);
   const run = await runPrograms(files);
   expect(run.violations).toEqual([]);

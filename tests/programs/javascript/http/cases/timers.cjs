@@ -44,7 +44,7 @@ runCases({
     return fields(timer.unref());
   },
   overflow: () => warningsOf(() => clearTimeout(setTimeout(() => {}, 2 ** 32))),
-  removedFunctions: () => ['enroll', 'unenroll', 'active', '_unrefActive'].filter((name) => name in timers),
+  removedFunctions: async () => ['enroll', 'unenroll', 'active', '_unrefActive'].filter((name) => name in timers),
   async deletedGlobal() {
     delete globalThis.setInterval;
     return Object.keys(globalThis).includes('setInterval');

@@ -68,7 +68,11 @@ async function pageChunks(): Promise<readonly OutputChunk[]> {
     ...BROWSER,
     input: `${here}main.tsx`,
     // The page needs only a few helpers of the engine, which itself runs in the worker.
-    treeshake: { moduleSideEffects: (id) => !SIMULATION_FOLDERS.some((folder) => id.startsWith(folder)) },
+    treeshake: {
+      moduleSideEffects: (id) => !SIMULATION_FOLDERS.some((folder) => id.startsWith(folder)),
+      // Without this, the definitions of the levels would bring along the checkers' tables.
+      manualPureFunctions: ['Lattice', 'Object.keys'],
+    },
     plugins: [styleSheets, viewsByProtocol()],
     write: false,
     output: {

@@ -27,8 +27,8 @@ jobs:
     container:
       # The tests compare with the versions of Redis and of the Go libraries that Debian 12 has.
       image: node:26-bookworm
-      # Tests wait for killed processes to be reaped, and Wine runs in a network namespace of its own.
-      options: --init --shm-size 2g ${{ matrix.subject == 'programs' && '--cap-add SYS_ADMIN' || '' }}
+      # Tests wait for killed processes to be reaped.
+      options: --init --shm-size 2g
     steps:
       - uses: actions/checkout@v4
       - uses: mamba-org/setup-micromamba@v2

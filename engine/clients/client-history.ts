@@ -1,6 +1,6 @@
 import { asUsageError } from '../argument-errors.js';
 import { bytesText, mapBytes } from '../content/bytes.js';
-import { locateProblem } from '../content/plain.js';
+import { locateProblem } from '../content/content-walker.js';
 import { isHistoryKept } from '../config.js';
 import { askedLists } from './asked-lists.js';
 import type { ScriptedOperation } from './clients-config.js';

@@ -1,6 +1,6 @@
 import { Digest } from './digest.js';
 import type { DeepWritable } from '../protocol/shape.js';
-import { ContentWalker, locateProblem } from './plain.js';
+import { ContentWalker, locateProblem } from './content-walker.js';
 
 /**
  * Returns a deep copy of plain data, with `readonly` removed from its type. Use it to store part of a received message

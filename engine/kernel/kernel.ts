@@ -14,7 +14,7 @@ import { Network } from '../network/network.js';
 import { ReplicaPositions } from '../nodes/replica-positions.js';
 import { HeldEvents } from '../nodes/held-events.js';
 import type { NodeTable } from '../nodes/nodes.js';
-import { ContentWalker, locateProblem } from '../content/plain.js';
+import { ContentWalker, locateProblem } from '../content/content-walker.js';
 import { Boundaries } from '../parts/boundaries.js';
 import type { CallHooks } from '../parts/call-hooks.js';
 import { Cpus } from '../parts/cpus.js';

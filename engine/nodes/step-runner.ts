@@ -11,7 +11,7 @@ import { NodeServices } from './node-services.js';
 import type { NodeTimers } from './node-timers.js';
 import { programStepName } from '../programs/step-name.js';
 import { NOTHING } from '../protocol/nothing.js';
-import { locateProblem } from '../content/plain.js';
+import { locateProblem } from '../content/content-walker.js';
 import type { Role } from '../protocol/protocol.js';
 import type { Plain } from '../protocol/shape.js';
 import type { AnyHandler } from '../protocol/runtime.js';

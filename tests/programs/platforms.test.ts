@@ -10,7 +10,7 @@ import { inMacrotask } from '../../programs/index.js';
 import { FS_CONSTANTS, OS_CONSTANTS } from '../../programs/system/linux-constants.js';
 import { linuxErrorMap } from '../../programs/system/linux-errors.js';
 
-// .ci/other-platforms replays the same programs on Windows and arm64, and compares the digests.
+// .ci/arm64 replays the same programs on arm64, and compares the digests.
 const SCENARIO = fileURLToPath(new URL('../fixtures/platforms/scenario.yaml', import.meta.url));
 
 test('programs see Linux on x64', async () => {

@@ -3,7 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { ContentCopier } from '../../../engine/content/content-copier.js';
 import { ms, Simulation, type Plain, type SimulationConfig } from '../../../engine/index.js';
 import { Digest } from '../../../engine/content/digest.js';
-import { ContentWalker, plainEquals } from '../../../engine/content/plain.js';
+import { ContentWalker } from '../../../engine/content/content-walker.js';
+import { plainEquals } from '../../../engine/content/plain.js';
 import { gossip } from '../gossip.js';
 import { probe, quiet } from '../probe.js';
 

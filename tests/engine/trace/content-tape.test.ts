@@ -1,7 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Digest } from '../../../engine/content/digest.js';
-import { ContentWalker, plainEquals } from '../../../engine/content/plain.js';
+import { ContentWalker } from '../../../engine/content/content-walker.js';
+import { plainEquals } from '../../../engine/content/plain.js';
 import type { Plain } from '../../../engine/protocol/shape.js';
 import { ContentTape } from '../../../engine/trace/content-tape.js';
 

@@ -192,13 +192,15 @@ function indexesByName(parameters: readonly (string | null)[], allowsBareNames: 
   return indexes;
 }
 
+/** Converts the values that `node:sqlite` accepts besides those of SQLite itself. */
+function toSqlValue(given: unknown): unknown {
+  if (typeof given === 'boolean') return BigInt(given);
+  if (types.isAnyArrayBuffer(given)) return new Uint8Array(given);
+  return given ?? null;
+}
+
 function bind(compiled: Statement, index: number, given: unknown): void {
-  const value =
-    typeof given === 'boolean'
-      ? BigInt(given)
-      : types.isAnyArrayBuffer(given)
-        ? new Uint8Array(given)
-        : (given ?? null);
+  const value = toSqlValue(given);
   if (!isSqlValue(value)) {
     if (typeof value === 'bigint')
       throw nodeError(TypeError, 'ERR_INVALID_ARG_VALUE', 'BigInt value is too large to bind.');

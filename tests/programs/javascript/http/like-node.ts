@@ -14,12 +14,10 @@ export async function expectLikeNode(name: string): Promise<void> {
     'server.cjs': source('server.cjs'),
     'http2-exchange.cjs': source('http2-exchange.cjs'),
   };
-  const command = [join(folderWith(files), 'main.cjs')];
-  const { stdout } = await promisify(execFile)(process.execPath, command);
+  const { stdout } = await promisify(execFile)(process.execPath, [join(folderWith(files), 'main.cjs')]);
   const run = await runPrograms(files);
   expect(run.violations).toEqual([]);
-  // This note is the simulator's own output.
-  const lines = printed(run).filter((line) => !line.startsWith('note: server.close() left'));
+  const lines = printed(run);
   expect(lines).toEqual(stdout.trimEnd().split('\n'));
   expect(lines.at(-1)).toBe('done');
 }

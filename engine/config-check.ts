@@ -4,13 +4,13 @@ import { checkDistribution } from './random/distribution-check.js';
 import type { Intervention } from './control/intervention.js';
 import { UsageError } from '../base/errors.js';
 import { kindOf, type FaultInput } from './faults/fault.js';
-import { isDefault } from './random/choice-override.js';
 import type { Distribution } from './random/distribution.js';
 import type { LinkRule } from './network/links.js';
 import { checkBug } from './protocol/runtime.js';
 import { formatDuration } from './time.js';
 import { checkSettingTimes, checkTime, checkTimeFields } from './time-check.js';
 import { hasWorkload } from './operations/has-workload.js';
+import { EARLIER_KEY, withTargetKey } from './faults/earlier-key.js';
 
 /** Words that have a special meaning in fault selectors, and so cannot be used as node names. */
 const RESERVED = new Set(['all', 'clients', 'subject', 'peer']);
@@ -33,7 +33,7 @@ export function checkConfig(config: SimulationInput): void {
   checkSettingTimes(config);
   checkWindow(config);
   checkWord(config.executionMode, 'executionMode', ['direct', 'recorded']);
-  if (!isDefault(config.choices?.missing)) checkWord(config.choices?.missing, 'choices.missing', ['usual', 'default']);
+  checkWord(config.choices?.missing, 'choices.missing', ['usual', 'default']);
   if (typeof config.seed !== 'string') {
     throw new UsageError('seed', `seed: expected a string, got ${String(config.seed)}`);
   }
@@ -213,11 +213,11 @@ function checkTrigger(when: NonNullable<FaultInput['when']>, what: string): void
  */
 export function checkAction(action: { readonly do: string }, what: string): void {
   const kind = kindOf(action);
-  const values: Readonly<Record<string, unknown>> = action;
-  if ('begin' in kind && (values['target'] === undefined) === (values['whom'] === undefined)) {
-    const problem = values['target'] === undefined ? '"target" is missing' : 'it has both "target" and "whom"';
-    throw new UsageError('fault-plan', `${what}: ${problem}`, "select the nodes once, as in target: 'n1'");
-  }
+  const values: Readonly<Record<string, unknown>> = withTargetKey(action);
+  if ('begin' in kind && values['target'] === undefined)
+    throw new UsageError('fault-plan', `${what}: "target" is missing`, "select the nodes, as in target: 'n1'");
+  if (values[EARLIER_KEY] !== undefined)
+    throw new UsageError('fault-plan', `${what}: it has both "target" and "${EARLIER_KEY}"`, 'keep only "target"');
   if (values['for'] !== undefined) checkTime(values['for'], 'fault-plan', `${what}, "for"`);
   for (const key in kind.fields) {
     const { type, required } = kind.fields[key]!;

@@ -4,9 +4,8 @@ import type { ClockConfig } from './nodes/clock.js';
 import type { DiskConfig } from './nodes/disk.js';
 import type { ClientsConfig, ScriptedOperation } from './clients/clients-config.js';
 import type { FinalPhaseConfig } from './clients/final-reads-config.js';
-import type { Fault, FaultInput } from './faults/fault.js';
+import type { Fault } from './faults/fault.js';
 import type { NodeSelector } from './selectors/node-selector.js';
-import type { WithTarget } from './faults/target-key.js';
 import type { Intervention } from './control/intervention.js';
 import type { LinkRule } from './network/links.js';
 import type { DocumentObserver } from './programs/document-observer.js';
@@ -332,11 +331,8 @@ export interface SimulationConfig {
   readonly host?: HostServices;
 }
 
-/** A configuration as it is written: faults and interventions select their nodes with `target`, or the older `whom`. */
-export interface SimulationInput extends Omit<SimulationConfig, 'faults' | 'interventions'> {
-  readonly faults?: readonly FaultInput[];
-  readonly interventions?: readonly WithTarget<Intervention>[];
-}
+/** The argument of `new Simulation`. */
+export type SimulationInput = SimulationConfig;
 
 /** Returns the function that the clients of a run follow, if there is one. */
 export function sessionOf({

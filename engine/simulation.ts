@@ -22,7 +22,6 @@ import { TimeTravel, type RunBranch } from './control/time-travel.js';
 import { ProtocolFault, UsageError } from '../base/errors.js';
 import { isFaultKind } from './faults/fault.js';
 import { hasReachableMajority } from './faults/reachable-majority.js';
-import { withStoredKey, type WithTarget } from './faults/target-key.js';
 import type { HistoryEvent } from './history.js';
 import type { NodeView, World } from './protocol/node.js';
 import type { Role } from './protocol/protocol.js';
@@ -35,6 +34,7 @@ import type { Ending, Violation } from './trace/record.js';
 import { STATUS } from './nodes/nodes.js';
 import { formatValue } from './content/format-plain.js';
 import { checkTime } from './time-check.js';
+import { withTargetKey } from './faults/earlier-key.js';
 
 /** A position in a run: after a number of events, or after all events up to a time. */
 export type RunPosition = { readonly event: number } | { readonly time: Micros };
@@ -169,9 +169,9 @@ export class Simulation {
    * @throws UsageError if the run is not live or has ended, or if the action is impossible or has no effect; the run is
    *   then unchanged
    */
-  intervene(action: WithTarget<HandAction>): Intervention {
+  intervene(action: HandAction): Intervention {
     if (this.travel === null) throw notLive('it does not accept interventions');
-    return this.travel.intervene(checked<HandAction>(action));
+    return this.travel.intervene(checked(action));
   }
 
   /**
@@ -437,12 +437,10 @@ function plannedBy({ fork, interventions: given = [] }: SimulationInput): readon
   return later < 0 ? [...interventions, reseed] : interventions.toSpliced(later, 0, reseed);
 }
 
-/** Validates a manual fault, and converts it to the parsed form. A request keeps its own `target`. */
-function checked<T extends HandAction>(given: WithTarget<T>): T {
-  const action = given as T;
-  if (!isFaultKind(action.do)) return action;
-  checkAction(action, action.do);
-  return withStoredKey(action);
+function checked<T extends HandAction>(given: T): T {
+  const action = withTargetKey(given);
+  if (isFaultKind(action.do)) checkAction(action, action.do);
+  return action;
 }
 
 function notLive(what: string): UsageError {

@@ -1,6 +1,5 @@
 import { counted } from '../../checkers/values.js';
 import type { LinkException } from '../../engine/config.js';
-import { targeted } from '../../engine/faults/target-key.js';
 import { ms, seconds, UsageError, type Micros } from '../../engine/index.js';
 import type { PartitionShape } from '../../engine/network/partition.js';
 import { percent } from '../../harness/experiment/binomial.js';
@@ -8,7 +7,7 @@ import { overlapOf, type Period } from '../../harness/load/service-sample.js';
 import { sumOf } from '../../harness/statistics.js';
 import { nearest } from '../../harness/nearest.js';
 import { nodeCount } from '../../harness/fields/schema-parts.js';
-import type { NormalizedInput } from '../../harness/schema/schema.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { totalLength } from '../../harness/timeline/periods.js';
 import { linksInRun } from './links/link-faults.js';
 import { replayLinks } from './links/replay-links.js';
@@ -18,7 +17,7 @@ import type { FailureRecord } from './record.js';
 import { msText, SHORTEST_US } from './replay-times.js';
 import { speedDistortion, type ReplayedOutage } from './speed-distortion.js';
 
-type Faults = NonNullable<NormalizedInput['faults']>;
+type Faults = NonNullable<ScenarioInput['faults']>;
 
 /**
  * The kinds of fault that an outage can be converted to. `wipe` is a crash that erases the disk, and `zone` isolates
@@ -281,11 +280,11 @@ export function faultOfOutage(
   isolation: () => PartitionShape,
 ): Faults[number] {
   const kind = share === 1 ? means : partial;
-  if (kind === 'slow') return targeted({ do: 'slow', target, processing: msText(Math.round(slowness * share)) });
+  if (kind === 'slow') return { do: 'slow', target, processing: msText(Math.round(slowness * share)) };
   // Loss applies in both directions, to requests and replies.
   if (kind === 'loss') return { do: 'link', from: target, bothWays: true, rule: { loss: share } };
   if (kind === 'partition' || kind === 'zone') return { do: 'partition', shape: isolation() };
-  return kind === 'wipe' ? targeted({ do: 'crash', disk: 'wiped', target }) : targeted({ do: kind, target });
+  return kind === 'wipe' ? { do: 'crash', disk: 'wiped', target } : { do: kind, target };
 }
 
 /** Returns the simulated nodes that are in the same zone as this node of the trace. */

@@ -1,4 +1,3 @@
-import { internalSeed } from '../random/recovery-seed.js';
 import { UsageError } from '../../base/errors.js';
 import { familyOf } from '../faults/fault.js';
 import type { System } from '../system.js';
@@ -50,7 +49,7 @@ export class ManualActions {
         this.advance(action.node, action.by);
         return null;
       case 'reseed':
-        kernel.choices.fork(internalSeed(action.seed));
+        kernel.choices.fork(action.seed);
         // Invalidate the network's cache of random generators, which still refers to the old seed.
         kernel.network.links.changed();
         return null;

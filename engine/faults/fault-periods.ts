@@ -2,7 +2,6 @@ import type { Immutable } from '../nodes/memento.js';
 import type { Endpoint } from '../kernel/numbers.js';
 import type { Micros } from '../time.js';
 import { kindOf, type Fault } from './fault.js';
-import { hasTarget } from './target-key.js';
 
 /** A span of time in which a fault was active. `to` is Infinity if the fault has not ended. */
 export interface FaultPeriod {
@@ -41,7 +40,7 @@ export class FaultPeriods {
     const { undoes } = kindOf(fault);
     for (const [earlierId, earlier] of undoes === undefined ? [] : this.active) {
       if (!undoes!(fault, earlier.fault)) continue;
-      earlier.nodes = hasTarget(fault) ? earlier.nodes.filter((node) => !nodes.includes(node)) : [];
+      earlier.nodes = 'target' in fault ? earlier.nodes.filter((node) => !nodes.includes(node)) : [];
       if (earlier.nodes.length === 0) this.end(earlierId, now);
     }
     this.active.set(id, { fault, from: now, nodes });

@@ -5,7 +5,6 @@ import type { FaultKind, NodeFaultKind } from './fault-kind.js';
 import type { FaultFamily } from '../protocol/fault-model.js';
 import { FAULT_KINDS } from './kinds/index.js';
 import type { NodeSelector } from '../selectors/node-selector.js';
-import type { Targeted, WithTarget } from './target-key.js';
 
 type Kinds = typeof FAULT_KINDS;
 /** The name of a kind of fault, which is the value of a fault's `do` key. */
@@ -19,7 +18,7 @@ type DetailsOf<Name> = Name extends FaultKindName
   : never;
 type ActionOf<Name> = Name extends FaultKindName
   ? Kinds[Name] extends Pick<NodeFaultKind<never>, 'begin'>
-    ? Merged<DetailsOf<Name> & Targeted>
+    ? Merged<DetailsOf<Name> & { readonly target: NodeSelector }>
     : DetailsOf<Name>
   : never;
 /** Merges an intersection into one object type, which editors can show. */
@@ -30,8 +29,7 @@ export type FaultDetails = DetailsOf<FaultKindName>;
 
 /**
  * The action of a fault. `do` selects the kind, and the other fields specify the affected nodes or links. The section
- * "Faults" of the scenario reference lists the kinds and their fields. A fault that was written with `target` has the
- * key `whom` once it has been read.
+ * "Faults" of the scenario reference lists the kinds and their fields.
  */
 export type Action = ActionOf<FaultKindName>;
 
@@ -93,7 +91,7 @@ export type Fault = Action & {
 };
 
 /**
- * A fault as it is written: `target` selects its nodes, and so does the older key `whom`.
+ * An entry of the `faults` of a `Simulation`.
  * @example
  * ```ts
  * import { defineProtocol, ms, Simulation, type FaultInput } from 'splitbrain';
@@ -106,7 +104,7 @@ export type Fault = Action & {
  * new Simulation({ protocol, nodes: 3, seed: '1', until: ms(1000), faults }).run().strikes; // => [2, 1]
  * ```
  */
-export type FaultInput = WithTarget<Fault>;
+export type FaultInput = Fault;
 
 export const FAULT_KIND_NAMES = Object.keys(FAULT_KINDS) as readonly FaultKindName[];
 

@@ -7,7 +7,6 @@ import { KIND, NONE } from '../trace/log.js';
 import type { Fault, Trigger } from './fault.js';
 import { matchesFile } from './file-pattern.js';
 import { resolveTarget, type TargetContext } from '../selectors/resolve-target.js';
-import { targeted } from './target-key.js';
 
 /** The value of `Trigger.mark` that matches every mark. */
 export const ANY_MARK = '*';
@@ -109,7 +108,7 @@ export class Triggers {
       if (!this.awaitsCall(armed, node, call, file) || !this.fires(armed, node, NONE)) continue;
       const target = killed(fault);
       // A random selector must not be resolved again: it might now select the node, whose step has not been interrupted.
-      const resolved = target.length === 0 ? fault : (targeted({ ...fault, target }) as Fault);
+      const resolved = target.length === 0 ? fault : ({ ...fault, target } as Fault);
       const fired = { fault: resolved, number, subject: node, peer: NONE, event };
       if (target.includes(name)) {
         const interrupted = { systemCall: call, node: name, ...(nth > 1 && { nth }), from: this.kernel.now };

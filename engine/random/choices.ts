@@ -1,7 +1,7 @@
 import { AleaGenerators, firstNumbers } from './alea-generators.js';
 import { ReplayMismatch } from '../../base/errors.js';
 import type { Micros } from '../time.js';
-import { isDefault, type ChoiceOverride, type DEFAULT } from './choice-override.js';
+import { DEFAULT, type ChoiceOverride } from './choice-override.js';
 
 /**
  * Common values for a stream's default choice. The default choice replaces a random number during shrinking, and should
@@ -61,12 +61,12 @@ export interface ChoicesOptions {
   /** Replays a log strictly. The run throws `ReplayMismatch` unless it makes the same choices in the same order. */
   readonly replay?: ChoiceLog;
   /** Fixes individual choices by key (see `choiceKey`), each to a number in [0, 1) or to `default`. */
-  readonly overrides?: ReadonlyMap<string, ChoiceOverride | 'default'>;
+  readonly overrides?: ReadonlyMap<string, ChoiceOverride>;
   /**
    * How to make the choices that are not in `overrides`: `usual` draws them randomly, and `default` uses the
    * default choice. Default `usual`.
    */
-  readonly missing?: 'usual' | 'default' | typeof DEFAULT;
+  readonly missing?: 'usual' | typeof DEFAULT;
   /**
    * A callback that can replace random choices. It receives each choice and returns the value to use instead. It is not
    * called for replayed choices, or after the run has been forked (reseeded).
@@ -107,7 +107,7 @@ export class Choices {
   readonly log: ChoiceLog | null;
   readonly rarely: number;
   private replaying: ChoiceLog | null;
-  private readonly overrides: ReadonlyMap<string, ChoiceOverride | 'default'> | null;
+  private readonly overrides: ReadonlyMap<string, ChoiceOverride> | null;
   private readonly defaultsMissing: boolean;
   private readonly revise: ChoicesOptions['revise'];
   private isForked = false;
@@ -129,7 +129,7 @@ export class Choices {
     this.log = options.record === true ? emptyChoiceLog() : null;
     this.replaying = options.replay ?? null;
     this.overrides = options.overrides?.size === 0 ? null : (options.overrides ?? null);
-    this.defaultsMissing = isDefault(options.missing);
+    this.defaultsMissing = options.missing === DEFAULT;
     this.rarely = options.rarely ?? RARELY;
     this.revise = options.revise;
     const isChosen = this.overrides !== null || this.defaultsMissing || this.revise !== undefined;
@@ -228,7 +228,7 @@ export class Choices {
       // Advance the stream even if this choice is overridden, so that the override does not shift the stream's later
       // choices.
       const drawn = this.defaultsMissing && !this.isForked ? stream.defaultDraw : this.generate(stream);
-      value = isDefault(override) ? stream.defaultDraw : (override ?? drawn);
+      value = override === DEFAULT ? stream.defaultDraw : (override ?? drawn);
       if (this.revise !== undefined && !this.isForked) value = this.revise(value, name, stream.defaultDraw, this.now());
     }
     if (this.log !== null) {
@@ -239,7 +239,7 @@ export class Choices {
     return value;
   }
 
-  private overrideOf(name: string, number: number): ChoiceOverride | 'default' | undefined {
+  private overrideOf(name: string, number: number): ChoiceOverride | undefined {
     if (this.isForked || this.overrides === null) return undefined;
     const key = keyIn(name, number);
     const override = this.overrides.get(key);

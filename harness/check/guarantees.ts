@@ -5,7 +5,6 @@ import { plainEquals, type Guarantee, type History, type Plain, type RunResult }
 import { optionsOfPart } from '../../engine/layout/system-protocol.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { SystemPart } from '../load/part-graph.js';
-import { targetOf } from '../../engine/faults/target-key.js';
 
 /**
  * The search budget. Nobody asked for this check, so a history that is hard to decide is reported as not checked rather
@@ -29,7 +28,7 @@ export function guaranteeOf(part: SystemPart, scenario: Scenario, { struckFaults
       const given = [protocol.guarantee!(options, members)];
       for (const upgrade of upgrades) {
         const { version, options: changed } = upgrade;
-        if (![targetOf(upgrade)].flat().includes(node)) continue;
+        if (![upgrade.target].flat().includes(node)) continue;
         if (version !== undefined) protocol = scenario.versions[version] ?? protocol;
         options = { ...(protocol.options as object), ...options, ...changed };
         given.push(protocol.guarantee?.(options, members));

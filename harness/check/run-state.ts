@@ -1,6 +1,5 @@
 import { compareText } from '../../checkers/values.js';
 import { isStale, messagesInFlight } from '../../engine/control/messages-in-flight.js';
-import { targetOf } from '../../engine/faults/target-key.js';
 import type { Exploration, FairStep, Intervention, PendingLook, Simulation } from '../../engine/index.js';
 import { CALL, CALL_DESCRIPTIONS } from '../../engine/events/events.js';
 import { STATUS } from '../../engine/nodes/nodes.js';
@@ -62,7 +61,7 @@ export function takes(intervention: Intervention, { says }: EnabledStep): boolea
       )
     );
   if (intervention.do === 'start') {
-    const target = targetOf(intervention);
+    const target = intervention.target;
     return typeof target === 'string' && says === restartText(target);
   }
   if (intervention.do !== 'timeout') return false;

@@ -1,5 +1,4 @@
 import { kindOf } from '../../engine/faults/fault.js';
-import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import { ANY_MARK } from '../../engine/faults/triggers.js';
 import type { Fault, IdleFault, RunResult } from '../../engine/index.js';
 import { didYouMean } from '../nearest.js';
@@ -70,7 +69,7 @@ function isAfterEnd(fault: Fault, result: RunResult): boolean {
 
 export function whyIdle({ fault, came, stage, missing, roles }: IdleFault, result: RunResult): string {
   const { when } = fault;
-  if (hasTarget(fault) && (targetOf(fault) === 'clients' || /^c\d+$/.test(String(targetOf(fault)))))
+  if ('target' in fault && (fault.target === 'clients' || /^c\d+$/.test(String(fault.target))))
     return 'it applies only to nodes, not to clients (use a link or partition fault for clients)';
   if (stage === 'ahead') return 'its trigger fired, but the run ended during its "after" delay';
   if (when !== undefined && came === 0) {

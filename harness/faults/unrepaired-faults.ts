@@ -1,7 +1,6 @@
 import { getOrInsert } from '../../base/maps.js';
 import { FaultPeriods } from '../../engine/faults/fault-periods.js';
 import { isEndless, kindOf, repeatsUntilEnd } from '../../engine/faults/fault.js';
-import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import type { Fault, Micros, NodeSelector } from '../../engine/index.js';
 import { nodeNames } from '../../engine/layout/node-names.js';
 import { namedBy, type NamedNodes } from './named-by.js';
@@ -65,7 +64,7 @@ function reachOf(fault: Fault, scenario: NamedNodes | undefined): Reach {
 
 /** The target of a partition is the nodes that it cuts off from the largest group. Other shapes count as one node. */
 function targetOfFault(fault: Fault): NodeSelector | undefined {
-  if (fault.do !== 'partition') return hasTarget(fault) ? targetOf(fault) : undefined;
+  if (fault.do !== 'partition') return 'target' in fault ? fault.target : undefined;
   const { shape } = fault;
   if ('isolate' in shape) return shape.isolate;
   const areLists = 'groups' in shape && shape.groups.every((group) => [group].flat().every(isName));

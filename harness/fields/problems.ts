@@ -97,6 +97,8 @@ function flattenIssue(issue: Issue, before: Path): Found[] {
   // A union can name its alternatives itself.
   if (issue.code === 'invalid_union' && issue.message.startsWith('unknown '))
     return [{ path, kind: 'rule', expected: issue.message }];
+  if (issue.code === 'invalid_union' && issue.input === undefined && issue.message.startsWith('expected '))
+    return [{ path, kind: 'missing', expected: expectation(issue) }];
   if (issue.code === 'invalid_union' && issue.errors !== undefined && issue.errors.length > 0)
     return ofUnion(issue.errors, path);
   if (issue.input === undefined && issue.code === 'invalid_type')

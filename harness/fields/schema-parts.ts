@@ -110,17 +110,20 @@ export const distribution: z.ZodType<Distribution> = z
 
 export const selector: z.ZodType<NodeSelector> = z
   .lazy(() =>
-    z.union([
-      name,
-      z.array(selector),
-      z.strictObject({ role: name.describe('All nodes that currently have this role') }),
-      z.strictObject({ zone: name.describe('All nodes in this zone') }),
-      z.strictObject({ random: count.describe('The number of nodes to pick at random'), of: selector.optional() }),
-      z.strictObject({ not: selector }),
-    ]),
+    z.union(
+      [
+        name,
+        z.array(selector),
+        z.strictObject({ role: name.describe('All nodes that currently have this role') }),
+        z.strictObject({ zone: name.describe('All nodes in this zone') }),
+        z.strictObject({ random: count.describe('The number of nodes to pick at random'), of: selector.optional() }),
+        z.strictObject({ not: selector }),
+      ],
+      'expected a node name, a role or another node selector',
+    ),
   )
   .meta({
-    id: 'whom',
+    id: 'selector',
     description:
       'A node selector: a name (n2, c1), a role (leader), a zone, all, clients, subject, peer, a list of selectors, or a random choice',
   }) as unknown as z.ZodType<NodeSelector>;

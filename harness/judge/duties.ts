@@ -1,6 +1,5 @@
 import { getOrInsert } from '../../base/maps.js';
 import { preparationEnd } from '../../engine/clients/client-phase.js';
-import { targeted, targetOf } from '../../engine/faults/target-key.js';
 import type { Fault } from '../../engine/index.js';
 import { checksLeader, leaderOf } from '../description/leader.js';
 import { minorityOf } from '../description/outage-policy.js';
@@ -94,7 +93,7 @@ function absenceOf(node: string, { scenario, probe, usual }: Profiling): Absence
     const afterRestart = typesOfOthers(sentTypesIn(probe(planWithout(scenario, node, 'running'))));
     return unusual.some((type) => !afterRestart.includes(type));
   };
-  const leaders = run.result.struckFaults.flatMap((fault) => (isLookAtLeader(fault) ? [targetOf(fault)].flat() : []));
+  const leaders = run.result.struckFaults.flatMap((fault) => (isLookAtLeader(fault) ? [fault.target].flat() : []));
   // If a leader is declared and it is another node, a reaction is no takeover.
   const mayLead =
     leaders.length > 0 ? leaders.includes(node) : hasUnnamedLeader(scenario) || (unusual.length > 0 && isReaction());
@@ -120,10 +119,10 @@ function planWithout(scenario: Scenario, node: string, state: 'down' | 'running'
   const at = begin + Math.floor((faultPeriodOf(scenario).last - begin) / 4);
   const roundTrip = Math.ceil(slowestRoundTrip(scenario));
   const leader = leaderOf(scenario);
-  const faults = [
-    ...(leader === null ? [] : [targeted({ do: 'clock', target: leader, jump: 0, at })]),
-    ...(state === 'down' ? [targeted({ do: 'crash', target: node, at })] : []),
-    targeted({ do: 'crash', target: { not: node }, at: at + roundTrip, for: roundTrip }),
+  const faults: Fault[] = [
+    ...(leader === null ? [] : [{ do: 'clock', target: leader, jump: 0, at } as const]),
+    ...(state === 'down' ? [{ do: 'crash', target: node, at } as const] : []),
+    { do: 'crash', target: { not: node }, at: at + roundTrip, for: roundTrip },
   ];
   return { ...NO_ADDITIONS, added: { faults } };
 }

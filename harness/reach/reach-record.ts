@@ -3,7 +3,6 @@ import type { Reply } from '../../engine/clients/clients.js';
 import { isServed } from '../../engine/operations/is-served.js';
 import { plainEquals } from '../../engine/content/plain.js';
 import { isEndless, kindOf } from '../../engine/faults/fault.js';
-import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import type { Fault, History, HistoryEvent, Micros, Plain, RunResult, ScriptedOperation } from '../../engine/index.js';
 import { entryOf } from '../../engine/layout/parts-of.js';
 import type { WrittenDisk } from '../../engine/programs/operating-system.js';
@@ -225,9 +224,9 @@ function hasSucceeded(event: HistoryEvent): boolean {
 
 /** Returns the time of the later fault that ends an endless one, as a restart ends a crash. */
 function undoneAt(fault: Fault, faults: readonly Fault[]): Micros | undefined {
-  const targetsOf = (one: Fault): unknown[] => (hasTarget(one) ? [targetOf(one)].flat() : []);
+  const targetsOf = (one: Fault): unknown[] => ('target' in one ? [one.target].flat() : []);
   const sharesTarget = (other: Fault): boolean =>
-    !hasTarget(other) || targetsOf(fault).every((node) => targetsOf(other).includes(node));
+    !('target' in other) || targetsOf(fault).every((node) => targetsOf(other).includes(node));
   const later = faults.slice(faults.indexOf(fault) + 1);
   return later.find((other) => kindOf(other).undoes?.(other, fault) === true && sharesTarget(other))?.at;
 }

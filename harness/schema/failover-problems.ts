@@ -1,5 +1,4 @@
 import { familyOf } from '../../engine/faults/fault.js';
-import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import type { AnyProtocol } from '../../engine/index.js';
 import { protocolOfNode, protocolsOf } from '../../engine/layout/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
@@ -17,7 +16,7 @@ export function replicasOf(protocol: AnyProtocol, nodes: readonly string[]): str
 export function failoverProblems(data: ScenarioData, protocol: AnyProtocol, nodes: readonly string[]): Problem[] {
   const uses: { path: Path; target?: unknown }[] = [
     ...(data.faults ?? []).flatMap((fault, i) =>
-      familyOf(fault) === 'failover' && hasTarget(fault) ? { path: ['faults', i], target: targetOf(fault) } : [],
+      familyOf(fault) === 'failover' && 'target' in fault ? { path: ['faults', i], target: fault.target } : [],
     ),
     ...(data.swarm?.kinds?.includes('failover') === true ? [{ path: ['swarm', 'kinds'] }] : []),
   ];

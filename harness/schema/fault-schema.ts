@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import type { FaultField, FieldType } from '../../engine/faults/fault-kind.js';
 import { FAULT_KIND_NAMES, kindOf } from '../../engine/faults/fault.js';
-import { withStoredKey } from '../../engine/faults/target-key.js';
 import type { Action, LinkRule, PartitionShape } from '../../engine/index.js';
 import { ANY_SYSTEM_CALL, SYSTEM_CALLS } from '../../engine/programs/system-calls.js';
 import {
@@ -70,32 +69,7 @@ const timing = {
   rolling: duration.optional().describe('Affects one node of the target at a time, with this pause between them'),
 };
 
-/** A fault's node selector is written `target`. The parser's output has `whom`, and may be parsed again. */
-const target = {
-  target: selector.optional().describe('The nodes that the fault applies to'),
-  whom: selector.optional(),
-};
-
-/** A fault that applies to nodes. Exactly one of `target` and `whom` must be given. */
-function nodeFault(fields: z.ZodRawShape): z.ZodType {
-  const given = (fault: object): number =>
-    Object.entries(fault).filter(([key, value]) => key in target && value !== undefined).length;
-  // These two checks also run if other fields are invalid, so that all problems are reported together.
-  const when = (): boolean => true;
-  return z
-    .strictObject(fields)
-    .refine((fault) => given(fault) > 0, {
-      path: ['target'],
-      message: 'expected a node name, a role or another node selector',
-      when,
-    })
-    .refine((fault) => given(fault) < 2, {
-      path: ['whom'],
-      message: 'this fault has both "target" and "whom"; remove "whom"',
-      when,
-    })
-    .overwrite(withStoredKey);
-}
+const target = selector.describe('The nodes that the fault applies to');
 
 const rule = z.strictObject(linkRule);
 
@@ -148,7 +122,7 @@ function actions<Common extends z.ZodRawShape>(common: Common): [ActionSchema<Co
     const kind = kindOf({ do: kindName });
     const fields = Object.entries(kind.fields).map(([key, field]) => [key, fieldSchema(field)] as const);
     const own = { do: z.literal(kindName), ...Object.fromEntries(fields) };
-    return 'begin' in kind ? nodeFault({ ...own, ...target, ...common }) : z.strictObject({ ...own, ...common });
+    return z.strictObject({ ...own, ...('begin' in kind && { target }), ...common });
   }) as never;
 }
 

@@ -1,7 +1,6 @@
 import { kindOf } from '../../engine/faults/fault.js';
 import { isSelectorList } from '../../engine/selectors/node-selector.js';
 import { MEMBERSHIP_SELECTORS } from '../../engine/selectors/resolve-target.js';
-import { STORED_TARGET_KEY } from '../../engine/faults/target-key.js';
 import type { AnyProtocol, TargetPolicy, NodeSelector } from '../../engine/index.js';
 import { isReachedOnlyBySockets } from '../../engine/layout/lay-out.js';
 import { isComposed, partNamed, zonesOfParts } from '../../engine/layout/parts-of.js';
@@ -62,7 +61,7 @@ export function unknownNames(data: ScenarioData, protocols: readonly AnyProtocol
           ];
     const { fields } = kindOf(fault);
     const own = Object.entries(fault).flatMap(([key, value]) => {
-      const type = key === STORED_TARGET_KEY ? 'selector' : fields[key]?.type;
+      const type = key === 'target' ? 'selector' : fields[key]?.type;
       if (type === 'selector') return inSelector(value as NodeSelector, [...path, key]);
       if (type === 'partitionShape') return inShape(value as object, [...path, key], inSelector);
       return type === 'messageTypes' ? inTypes(value as string[], [...path, key]) : [];

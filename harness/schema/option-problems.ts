@@ -1,5 +1,4 @@
 import { mayUpgrade } from '../../engine/faults/fault.js';
-import { targetOf } from '../../engine/faults/target-key.js';
 import type { AnyProtocol, NodeSelector } from '../../engine/index.js';
 import { partNamed, protocolOfNode, protocolsOf } from '../../engine/layout/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
@@ -51,7 +50,7 @@ export function scenarioOptionProblems(
       const owner = protocolsOf(protocol).find((part) => Object.hasOwn(part.options as Options, name)) ?? protocol;
       return values.flatMap((value) => optionProblems({ [name]: value }, ['swarm', 'nodeOptions'], owner, null));
     }),
-    ...faults.flatMap((fault, i) => (mayUpgrade(fault) ? upgradeProblems(fault, targetOf(fault), ['faults', i]) : [])),
+    ...faults.flatMap((fault, i) => (mayUpgrade(fault) ? upgradeProblems(fault, fault.target, ['faults', i]) : [])),
     ...(swarm?.upgrade ? upgradeProblems(swarm.upgrade, swarm.upgrade.nodes ?? 'all', ['swarm', 'upgrade']) : []),
   ];
 }

@@ -2,22 +2,16 @@ import { RUNTIME_VERSION } from '../stored/runtime-version.js';
 import { z } from 'zod';
 import { clients, scripted } from './clients-schema.js';
 import { fault, intervention } from './fault-schema.js';
-import type { WithTarget } from '../../engine/faults/target-key.js';
 import { nodeCount, plain } from '../fields/schema-parts.js';
 import { reproOriginSchema } from './repro-origin-schema.js';
 import { network } from './network-schema.js';
 import { disk, planSchema, type PlanSize, type ScenarioInput } from './schema.js';
-import { internalSeed } from '../../engine/random/recovery-seed.js';
 import { DEFAULT } from '../../engine/random/choice-override.js';
 
 /** The value of `format` in a repro file. */
 export const REPRO_FORMAT = 'splitbrain-repro';
 /** The current version of the repro format. */
 export const REPRO_VERSION = 1;
-
-function withInternalSeed<T extends object>(item: T): T {
-  return 'seed' in item && typeof item.seed === 'string' ? { ...item, seed: internalSeed(item.seed) } : item;
-}
 
 const SEED_MAX = 200;
 const name = z.string().min(1);
@@ -53,7 +47,7 @@ export const reproSchema = z.strictObject({
   faults: z.array(fault).optional().describe("Faults to inject in addition to the scenario's"),
   script: z.array(scripted).optional().describe("Timed operations to issue in addition to the scenario's"),
   interventions: z
-    .array(intervention.transform(withInternalSeed))
+    .array(intervention)
     .optional()
     .describe('Manual actions, applied in order, each after a given event or at a given time'),
   network: network.optional().describe("Overrides individual fields of the scenario's network"),
@@ -66,12 +60,11 @@ export const reproSchema = z.strictObject({
   until: planSchema.shape.until.optional().describe("Overrides the scenario's length"),
   survivable: z.literal(true).optional().describe('Skips any fault that would leave no healthy, connected majority'),
   overrides: z
-    .record(name, z.union([z.number().min(0).lt(1), z.literal('default').transform((): typeof DEFAULT => DEFAULT)]))
+    .record(name, z.union([z.number().min(0).lt(1), z.literal(DEFAULT)]))
     .optional()
     .describe('Random choices by key, each a number in [0, 1) or "default" for the least disruptive value '),
   others: z
-    .enum(['usual', 'default'])
-    .transform((others) => (others === 'usual' ? others : DEFAULT))
+    .enum(['usual', DEFAULT])
     .optional()
     .describe(
       'How to make the choices that are not in overrides: "usual" draws them from the seed, and applies if this field is omitted; "default"  uses the least disruptive value',
@@ -102,10 +95,8 @@ export const reproSchema = z.strictObject({
 });
 
 /** A repro in the form that users write, in which times may have units. */
-export type ReproInput = Omit<Input, 'plan' | 'faults' | 'interventions'> & {
+export type ReproInput = Omit<Input, 'plan'> & {
   plan?: (Pick<ScenarioInput, Exclude<keyof z.input<typeof planSchema>, keyof PlanSize>> & PlanSize) | undefined;
-  faults?: ScenarioInput['faults'];
-  interventions?: WithTarget<z.input<typeof intervention>>[] | undefined;
 };
 
 type Input = z.input<typeof reproSchema>;

@@ -1,4 +1,4 @@
-import { SELECTOR_UPGRADE_STEP, versionSelectorsIn } from '../stored/readers.js';
+import { SELECTOR_UPGRADE_STEP, upgradedFaults, versionSelectorsIn } from '../stored/readers.js';
 import {
   plainEquals,
   UsageError,
@@ -11,7 +11,6 @@ import {
 import { FAULT_FAMILIES } from '../../engine/protocol/fault-model.js';
 import { nodeNames } from '../../engine/layout/node-names.js';
 import type { AnyModel } from '../../checkers/index.js';
-import { STORED_TARGET_KEY, withStoredKey } from '../../engine/faults/target-key.js';
 import { checkWithReads, historyCheckOf, historyCheckProblems } from '../history/history-checks.js';
 import { unknownNames, unknownRequest } from './known-names.js';
 import { membershipProblems } from './membership-problems.js';
@@ -25,14 +24,7 @@ import { scenarioOptionProblems } from './option-problems.js';
 import { composeParts, entryProblems, unconnectedPorts, type PartProtocols } from './parts.js';
 import { excerpt, parseWith, type Problem } from '../fields/problems.js';
 import { requestProblems } from './request-problems.js';
-import {
-  parts as partsSchema,
-  scenarioSchema,
-  type NormalizedInput,
-  type RunPlan,
-  type ScenarioData,
-  type ScenarioInput,
-} from './schema.js';
+import { parts as partsSchema, scenarioSchema, type RunPlan, type ScenarioData, type ScenarioInput } from './schema.js';
 import { protocolsOf } from '../../engine/layout/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { setupProblems, withSetupTime } from './setup-time.js';
@@ -77,8 +69,8 @@ export interface Scenario extends ScenarioData {
    * @internal
    */
   readonly replacedNodeCount?: number;
-  /** The input before parsing, which `withSettings` edits. A fault's `target` appears here as `whom`. */
-  readonly input: NormalizedInput;
+  /** The input before parsing, which `withSettings` edits. */
+  readonly input: ScenarioInput;
   /**
    * The options that `withSettings` has set, and that `swarm.options` therefore leaves alone.
    *
@@ -247,7 +239,7 @@ function checkedScenario(
   asGiven: ScenarioInput,
   parts: Pick<Scenario, 'protocol' | 'isBuiltIn' | 'session'> & Optional<ScenarioParts>,
 ): Scenario {
-  const { input: plain, session, problems: ofSession } = withoutSessionCode(asGiven, parts.session);
+  const { input: plain, session, problems: ofSession } = withoutSessionCode(upgradedFaults(asGiven), parts.session);
   const { data: input, problems: ofFiles } = withCheckFiles(plain, parts.codeFiles);
   const selectors = versionSelectorsIn(input).map((path) => ({
     path: path.split('.'),
@@ -265,11 +257,7 @@ function checkedScenario(
   ];
   const { data, problems } =
     mistakes.length > 0 ? { data: written, problems: mistakes } : withAgreeingKeys(written, parts.protocol);
-  if (problems.length > 0)
-    throw new ScenarioError(
-      parts.file ?? data.name,
-      problems.map((problem) => asWritten(problem, input)),
-    );
+  if (problems.length > 0) throw new ScenarioError(parts.file ?? data.name, problems);
   return {
     ...(data.history === 'measured' ? withoutHistoryChecks(data) : data),
     ...defaultSwarm(data),
@@ -279,25 +267,13 @@ function checkedScenario(
     ...(session && { session }),
     file: parts.file,
     ...(parts.isBuiltIn === true && { isBuiltIn: true }),
-    input: normalized(input),
+    input,
   };
 }
 
 /** A campaign without any fault would test little. The experiments of `model: self` are a search of their own. */
 function defaultSwarm({ swarm, faults = [], selfCheck }: ScenarioData): Pick<ScenarioData, 'swarm'> {
   return swarm === undefined && faults.length === 0 && selfCheck === undefined ? { swarm: {} } : {};
-}
-
-function normalized(input: ScenarioInput): NormalizedInput {
-  const usesTarget = input.faults?.some((fault) => 'target' in fault) === true;
-  return (usesTarget ? { ...input, faults: input.faults!.map(withStoredKey) } : input) as NormalizedInput;
-}
-
-/** Rewrites `whom` in a problem's path to `target` if the author used that name. Parsed data always uses `whom`. */
-function asWritten(problem: Problem, input: ScenarioInput): Problem {
-  const [field, index, key, ...rest] = problem.path;
-  if (field !== 'faults' || key !== STORED_TARGET_KEY || !('target' in input.faults![index as number]!)) return problem;
-  return { ...problem, path: [field, index!, 'target', ...rest] };
 }
 
 /** With `history: measured`, no history is kept, so the checks that need one are removed. */

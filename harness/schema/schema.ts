@@ -9,7 +9,6 @@ import type {
   NetworkConfig,
   ScriptedOperation,
 } from '../../engine/index.js';
-import type { WithTarget } from '../../engine/faults/target-key.js';
 import { historyCheckSchema } from '../history/history-checks.js';
 import { clients, finalReads, scripted } from './clients-schema.js';
 import { exemption } from './exemption-schema.js';
@@ -266,13 +265,8 @@ export const planSchema = scenarioSchema
       .describe("In a composed system, replaces nodes: the size of each part. An omitted size is the scenario's"),
   });
 
-/** A scenario's input after every fault's `target` has been renamed to `whom`. */
-export type NormalizedInput = z.input<typeof scenarioSchema>;
-
 /** The data fields of a scenario as they are written. Durations are strings such as `'150ms'`, or microseconds. */
-export type ScenarioInput = Omit<NormalizedInput, 'faults'> & {
-  faults?: WithTarget<z.input<typeof fault>>[] | undefined;
-};
+export type ScenarioInput = z.input<typeof scenarioSchema>;
 
 type Parsed = z.output<typeof scenarioSchema>;
 

@@ -1,6 +1,5 @@
 import { isDraftable } from 'immer';
 import { UsageError, type AnyProtocol } from '../../engine/index.js';
-import { STORED_TARGET_KEY, withTargetKey, withStoredKey } from '../../engine/faults/target-key.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { qualified } from '../../engine/protocol/system-layout.js';
 import { produce } from './immutable.js';
@@ -9,6 +8,7 @@ import { isProgramField, withChangedFields } from './program-settings.js';
 import { makeScenario, type Scenario } from './scenario.js';
 import type { ScenarioInput } from './schema.js';
 import { nodesAfter } from './state/state-lines.js';
+import { withTargetPath } from '../../engine/faults/earlier-key.js';
 
 /**
  * Overrides for a scenario, as given to `--set`. Each key is a dotted path such as `network.loss` or `faults.0.at`.
@@ -123,7 +123,7 @@ function isStringVariable(protocol: AnyProtocol | undefined, path: string): bool
 
 /** Assigns a value to a dotted path, creating any mappings that are missing on the way. */
 export function setPath(input: Container, path: string, value: unknown): void {
-  const keys = path.split('.');
+  const keys = withTargetPath(path).split('.');
   let container = input;
   for (const [depth, key] of keys.entries()) {
     const problem = keyProblem(container, key);
@@ -141,7 +141,6 @@ export function setPath(input: Container, path: string, value: unknown): void {
       // immer does not create drafts of class instances, so copy the instance to avoid modifying the caller's object.
       else if (typeof container[slot] === 'object' && container[slot] !== null && !isDraftable(container[slot]))
         container[slot] = { ...container[slot] };
-      if (depth === 1 && keys[0] === 'faults') container[slot] = spelledAs(container[slot], keys[2]!);
       container = container[slot] as Container;
     }
   }
@@ -153,16 +152,6 @@ function keyProblem(container: unknown, key: string): string | undefined {
   if (Array.isArray(container) && !Object.hasOwn(container, Number(key)))
     return `expected a list index below ${container.length}, got "${key}"`;
   return undefined;
-}
-
-/**
- * Renames the fault's node selector to match `key`, so that `faults.0.target` and `faults.0.whom` set the same field
- * regardless of which name the scenario uses.
- */
-function spelledAs(fault: unknown, key: string): unknown {
-  if (typeof fault !== 'object' || fault === null) return fault;
-  if (key === 'target') return withTargetKey(fault);
-  return key === STORED_TARGET_KEY ? withStoredKey(fault) : fault;
 }
 
 /** Parses a number, a boolean, null, or a JSON array, object or string. Anything else is returned unchanged. */

@@ -1,4 +1,3 @@
-import { targeted } from '../../engine/faults/target-key.js';
 import type { UnsyncedWrites } from '../../engine/nodes/disk.js';
 import type { Action, AnyProtocol, Fault, PartitionShape } from '../../engine/index.js';
 import { partNamed } from '../../engine/layout/parts-of.js';
@@ -36,7 +35,7 @@ const READERS: Readonly<Record<ActionName, (line: ActionLine) => Command>> = {
     const target = line.node();
     const peers = line.takes('with') && { peers: line.someNodes() };
     line.cast.hasTwins = true;
-    return injecting(targeted({ do: 'twin', target, ...peers }));
+    return injecting({ do: 'twin', target, ...peers });
   },
   settle(line) {
     const nodes = line.isAtEnd ? [] : line.someNodes();
@@ -55,12 +54,12 @@ const READERS: Readonly<Record<ActionName, (line: ActionLine) => Command>> = {
     return silent((run) => run.ask(run.select(node)[0]!, request, args));
   },
   crash: readCrash,
-  wipe: (line) => injecting(targeted({ do: 'crash', target: line.someNodes(), disk: 'wiped' })),
-  restart: (line) => injecting(targeted({ do: 'restart', target: line.someNodes() })),
-  pause: (line) => injecting(targeted({ do: 'pause', target: line.someNodes() })),
-  resume: (line) => injecting(targeted({ do: 'resume', target: line.someNodes() })),
-  start: (line) => injecting(targeted({ do: 'start', target: line.someNodes() })),
-  stop: (line) => injecting(targeted({ do: 'stop', target: line.someNodes() })),
+  wipe: (line) => injecting({ do: 'crash', target: line.someNodes(), disk: 'wiped' }),
+  restart: (line) => injecting({ do: 'restart', target: line.someNodes() }),
+  pause: (line) => injecting({ do: 'pause', target: line.someNodes() }),
+  resume: (line) => injecting({ do: 'resume', target: line.someNodes() }),
+  start: (line) => injecting({ do: 'start', target: line.someNodes() }),
+  stop: (line) => injecting({ do: 'stop', target: line.someNodes() }),
   cut: (line) => injecting({ do: 'partition', ...readCut(line) }),
   heal: (line) => injecting(line.isAtEnd ? { do: 'heal' } : { do: 'heal', name: readCut(line).name }),
   fault(line) {
@@ -110,7 +109,7 @@ function readCrash(line: ActionLine): Command {
   const isFieldNext = (): boolean => line.next.startsWith('unsynced') && !line.selectors.includes(line.next);
   const target = [line.node()];
   while (!line.isAtEnd && !isFieldNext()) target.push(line.node());
-  if (line.isAtEnd) return injecting(targeted({ do: 'crash', target }));
+  if (line.isAtEnd) return injecting({ do: 'crash', target });
   if (!line.takes('unsynced:')) throw line.problem(`expected unsynced: lost or unsynced: kept, got ${line.next}`);
   const unsynced = line.name('value of unsynced', ['lost', 'kept']) as UnsyncedWrites;
   return (run) => {
@@ -119,7 +118,7 @@ function readCrash(line: ActionLine): Command {
     if (unsynced === 'lost' && syncsAtOnce)
       throw line.before('no write is ever unsynced without a disk; add a setting such as disk: { syncLatency: 10ms }');
     const synced = selected(run, target).filter((node) => isKnownToBeSynced(run, node));
-    run.do(targeted({ do: 'crash', target, unsynced }));
+    run.do({ do: 'crash', target, unsynced });
     return { lines: [], ...(synced.length > 0 && { ineffective: `${synced.join(', ')} had no unsynced write` }) };
   };
 }

@@ -1,4 +1,3 @@
-import { targeted } from '../../engine/faults/target-key.js';
 import type { HandAction, Intervention, OperationSpec } from '../../engine/index.js';
 import { definedFields } from '../../base/maps.js';
 import { keyOf } from '../../engine/operations/operation-value.js';
@@ -74,8 +73,8 @@ function onKeysOf(
 function repairsOf({ simulation: { system } }: StillRun): HandAction[] {
   const { nodes, kernel } = system;
   const ofNodes = nodes.ids.flatMap((target, node): HandAction[] => {
-    if (nodes.status[node] === STATUS.down) return [targeted({ do: 'start', target })];
-    return nodes.isPaused(node) ? [targeted({ do: 'resume', target })] : [];
+    if (nodes.status[node] === STATUS.down) return [{ do: 'start', target }];
+    return nodes.isPaused(node) ? [{ do: 'resume', target }] : [];
   });
   return kernel.network.links.partitions.length > 0 ? [...ofNodes, { do: 'heal' }] : ofNodes;
 }

@@ -5,6 +5,7 @@ import { isRecord, type UnknownRecord } from '../../base/objects.js';
 import { jsonOr } from '../../checkers/values.js';
 import type { TraceHeader } from '../../engine/index.js';
 import { isEarlier, type StoredLabel } from './runtime-version.js';
+import { withTargetKey } from '../../engine/faults/earlier-key.js';
 
 /** The last planner of release 1.x, and the runtime version that belongs to it. */
 const LAST_PLANNER = { planner: 11, runtimeVersion: 10 };
@@ -41,6 +42,12 @@ export function upgradedScenario(content: UnknownRecord): UnknownRecord {
   return respelled(withoutSelectors, hasEarlierMeanings);
 }
 
+/** Converts the faults of a scenario. A scenario in TypeScript has no other reader. */
+export function upgradedFaults<Input>(input: Input): Input {
+  if (!isRecord(input) || !Array.isArray(input['faults'])) return input;
+  return { ...input, faults: input['faults'].map(withTargetKey) };
+}
+
 /** Converts the content of a study, and returns the selectors of a version that its `set` had. */
 export function upgradedStudy(content: unknown): { readonly content: unknown; readonly selectors: readonly string[] } {
   if (!isRecord(content) || !isRecord(content['set'])) return { content, selectors: [] };
@@ -54,17 +61,22 @@ export function upgradedStudy(content: unknown): { readonly content: unknown; re
 
 /** Converts the content of a repro, or the run in an exported test. */
 export function upgradedRepro<Content extends object>(content: Content): Content {
-  const { settings, others, overrides } = content as UnknownRecord;
+  const { settings, others, overrides, interventions } = content as UnknownRecord;
   const { runtimeVersion = 1 } = content as StoredLabel;
   const hasEarlierMeanings = isEarlier(content) && runtimeVersion < PRESENT_MEANINGS_SINCE;
   const choice = (value: unknown): unknown => (value === 'dull' ? 'default' : value);
+  const reseeded = Array.isArray(interventions) && { interventions: interventions.map(withRecoverySeed) };
   return {
-    ...respelled(content, hasEarlierMeanings),
+    ...respelled({ ...content, ...reseeded }, hasEarlierMeanings),
     ...(isRecord(settings) && { settings: upgradedSettings(settings, hasEarlierMeanings) }),
     ...(isRecord(settings) && labelOfSettings(settings, content)),
     ...(others !== undefined && { others: choice(others) }),
     ...(isRecord(overrides) && { overrides: mapValues(overrides, choice) }),
   };
+}
+
+function withRecoverySeed(action: unknown): unknown {
+  return isRecord(action) && action['seed'] === 'peace' ? { ...action, seed: 'recovery' } : action;
 }
 
 /** Converts the header of a trace, in order to run it again. */
@@ -88,16 +100,20 @@ export function upgradedSwitches(show: string): string {
 
 /** Converts the fields of a lesson's step. */
 export function upgradedStep(step: unknown): unknown {
-  if (!isRecord(step) || !isRecord(step['check'])) return step;
+  if (!isRecord(step)) return step;
+  const { solution } = step;
+  const fields = Array.isArray(solution) ? { ...step, solution: solution.map(withTargetKey) } : step;
+  if (!isRecord(step['check'])) return fields;
   const { hand, ...check } = step['check'];
-  return hand === undefined ? step : { ...step, check: { action: hand, ...check } };
+  return hand === undefined ? fields : { ...fields, check: { action: hand, ...check } };
 }
 
 /**
  * Converts the content of a campaign file. Its key gets one label in place of a planner and a runtime version. The
  * commits before 1.0 shared one `version`, so an earlier planner becomes a part of that field.
  */
-export function upgradedCampaign(content: UnknownRecord): UnknownRecord {
+export function upgradedCampaign(stored: UnknownRecord): UnknownRecord {
+  const content = withUpgradedRepros(stored) as UnknownRecord;
   const { key } = content;
   if (!isRecord(key) || !isRecord(key['settings']) || !/^[01]\./.test(String(key['version']))) return content;
   const { planner, version, settings } = key;
@@ -113,6 +129,13 @@ export function upgradedCampaign(content: UnknownRecord): UnknownRecord {
       settings: upgradedSettings(settings, false),
     },
   };
+}
+
+/** Converts the repros of a campaign's failures, stalls and warnings. */
+function withUpgradedRepros(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withUpgradedRepros);
+  if (!isRecord(value)) return value;
+  return value['format'] === 'splitbrain-repro' ? upgradedRepro(value) : mapValues(value, withUpgradedRepros);
 }
 
 /** An earlier planner also changed some runs, whatever the runtime version was. */
@@ -140,13 +163,13 @@ export function upgradedSettings(settings: UnknownRecord, hasEarlierMeanings = f
   return mapValues(without(settings, SELECTORS), upgraded);
 }
 
-/** Renames a level of consistency, and the two words whose meaning has changed. */
+/** Renames a fault's target, a level of consistency, and the two words whose meaning has changed. */
 function respelled<Value>(value: Value, hasEarlierMeanings: boolean, depth = 0): Value {
   if (depth > DEPTH_MAX) return value;
   if (Array.isArray(value))
     return value.map((item: unknown) => respelled(item, hasEarlierMeanings, depth + 1)) as Value;
   if (!isRecord(value) || Object.getPrototypeOf(value) !== Object.prototype) return value;
-  return mapValues(value, (field, key) => {
+  return mapValues(withTargetKey(value), (field, key) => {
     if (key === 'consistency' && field === 'causal-memory') return 'causal';
     if (hasEarlierMeanings && key === 'target' && field === 'failover') return 'pinned';
     if (hasEarlierMeanings && key === 'shape' && isRecord(field) && 'constrained' in field)

@@ -1,6 +1,5 @@
 import { upgradedStep } from '../../harness/stored/readers.js';
 import type { Token, Tokens } from 'marked';
-import { withStoredKey } from '../../engine/faults/target-key.js';
 import { UsageError } from '../../engine/index.js';
 import { LocatedDocument } from '../../harness/schema/located-document.js';
 import { parseWith } from '../../harness/fields/problems.js';
@@ -138,8 +137,7 @@ function taskOf(input: StepInput, fail: (message: string) => void): Task | null 
   if (says === undefined)
     fail('try is missing (a step with check, solution or done needs instructions for the student)');
   if (check === undefined) fail('check is missing (a task needs a condition that determines when it is complete)');
-  // A request has its own `target` field, which must not be renamed.
-  const actions = (solution ?? []).map((one) => (one.do === 'request' ? one : withStoredKey(one)));
+  const actions = solution ?? [];
   return {
     says: inlineRichText(says ?? ''),
     done: inlineRichText(done ?? ''),

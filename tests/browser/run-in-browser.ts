@@ -25,7 +25,7 @@ function digestAfterChange(scenario: Scenario, seed: string): string {
   const { simulation, finish } = openRun(scenario, { seed });
   const { events } = simulation.run();
   simulation.goTo({ event: Math.floor(events / 2) });
-  simulation.intervene({ do: 'crash', whom: simulation.world.nodes[0]!.id });
+  simulation.intervene({ do: 'crash', target: simulation.world.nodes[0]!.id });
   const { verdict, result } = finish();
   return `${verdict} ${result.digest} ${result.events}`;
 }

@@ -24,17 +24,17 @@ const calm: SimulationConfig = {
 };
 
 const faults: readonly Fault[] = [
-  { do: 'crash', whom: { random: 1 }, at: ms(200), for: ms(150), times: 3, every: ms(300) },
+  { do: 'crash', target: { random: 1 }, at: ms(200), for: ms(150), times: 3, every: ms(300) },
   { do: 'partition', shape: { halves: true }, at: ms(250), for: ms(200), times: 2, every: ms(500) },
-  { do: 'pause', whom: 'author', when: { mark: 'told', nth: 3 }, for: ms(80) },
-  { do: 'clock', whom: 'n2', at: ms(100), driftPpm: 40_000, jump: ms(-30), for: ms(400) },
-  { do: 'slow', whom: 'n3', at: ms(300), processing: { exponential: { mean: ms(3) } }, for: ms(300) },
+  { do: 'pause', target: 'author', when: { mark: 'told', nth: 3 }, for: ms(80) },
+  { do: 'clock', target: 'n2', at: ms(100), driftPpm: 40_000, jump: ms(-30), for: ms(400) },
+  { do: 'slow', target: 'n3', at: ms(300), processing: { exponential: { mean: ms(3) } }, for: ms(300) },
   { do: 'link', from: 'n1', to: 'n4', at: ms(350), rule: { hold: true }, for: ms(120), bothWays: true },
-  { do: 'disk', whom: 'n5', how: 'corrupt', at: ms(640), noticed: false },
-  { do: 'restart', whom: 'n5', at: ms(650) },
+  { do: 'disk', target: 'n5', how: 'corrupt', at: ms(640), noticed: false },
+  { do: 'restart', target: 'n5', at: ms(650) },
   {
     do: 'crash',
-    whom: 'n4',
+    target: 'n4',
     disk: 'wiped',
     when: { sent: 'Ack', node: 'n4', from: ms(700) },
     after: ms(3),

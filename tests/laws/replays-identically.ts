@@ -24,7 +24,7 @@ export function assertReplaysIdentically(config: SimulationConfig): void {
     ...config,
     seed: 'yet another',
     compare: true,
-    choices: { overrides, missing: 'dull' },
+    choices: { overrides, missing: 'default' },
   }).run();
   assertSameRun(once, byKey, 'a run and its replay by key');
   if (byKey.unusedOverrides.length > 0) throw new Error(`unused overrides: ${byKey.unusedOverrides.join(', ')}`);

@@ -107,7 +107,7 @@ describe('assertStateStaysBounded', () => {
   });
 
   it('is not misled by pending faults', () => {
-    const crash = { do: 'crash', whom: 'n1', at: ms(5), for: ms(1), times: 700, every: ms(11) } as const;
+    const crash = { do: 'crash', target: 'n1', at: ms(5), for: ms(1), times: 700, every: ms(11) } as const;
     const config = { ...hoarding('timers'), faults: [crash] };
     expect(() => assertStateStaysBounded({ ...config, options: { hoards: 'nothing' } })).not.toThrow();
     expect(() => assertStateStaysBounded(config)).toThrow(/^pending: /);

@@ -127,7 +127,7 @@ describe('lists and maps as values', () => {
             steps('r').map(([f, key]) => [f, key, null]),
           ),
         ],
-        faults: [{ do: 'crash', whom: 'n1', at: '1s', for: '50ms' }],
+        faults: [{ do: 'crash', target: 'n1', at: '1s', for: '50ms' }],
         check: { isolation: 'strict-serializable' },
       });
       const { verdict, result } = runScenario(scenario, { seed: '1' });

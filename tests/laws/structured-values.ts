@@ -96,7 +96,7 @@ function scenarioOf(
     script: [...scripted(before, START_MS), ...scripted(after, resumesAtMs)],
     faults: Array.from({ length: nodes }, (_, i) => ({
       do: 'crash',
-      whom: `n${i + 1}`,
+      target: `n${i + 1}`,
       at: ms(restartsAtMs + i * START_MS),
       for: '50ms',
     })),

@@ -22,7 +22,7 @@ const marksOf = ({ result }: ScenarioRun) =>
   [...result.trace!.events(['mark'])].map(({ node, name, body }) => [node, name, body]);
 const pausedAt = async (logs: LogPatterns, at: string) => {
   const { result } = await run(logs, { faults: [{ do: 'pause', target: 'leader', at }] });
-  return result.struckFaults.map((fault) => 'whom' in fault && fault.whom);
+  return result.struckFaults.map((fault) => 'target' in fault && fault.target);
 };
 
 describe('the logs of a scenario', () => {

@@ -19,7 +19,7 @@ const probes = ['1900ms', '3900ms'].map((at) => ({ do: 'pause', target: 'leader'
 async function leadersIn(main: string, { faults = [], define, ...setup }: Setup = {}): Promise<unknown[]> {
   const all = { nodes: 3, until: '4s', faults: [...faults, ...probes], define: { library: true, ...define } };
   const { result } = await runPrograms(main, { ...all, ...setup });
-  return result.struckFaults.flatMap((fault) => (fault.do === 'pause' && 'whom' in fault ? fault.whom : []));
+  return result.struckFaults.flatMap((fault) => (fault.do === 'pause' && 'target' in fault ? fault.target : []));
 }
 
 describe('among nodes that use the hooks', () => {

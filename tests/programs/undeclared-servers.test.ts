@@ -13,7 +13,7 @@ const CLUSTER = `const net = require('net'), { HOSTNAME, NODES, EQUAL } = proces
   }, 50);`;
 
 const run = (setup: Setup = {}) => runPrograms(CLUSTER, { nodes: 3, until: '6s', ...setup });
-const leadersIn = ({ result }: ScenarioRun) => result.struckFaults.map((fault) => 'whom' in fault && fault.whom);
+const leadersIn = ({ result }: ScenarioRun) => result.struckFaults.map((fault) => 'target' in fault && fault.target);
 const labelsIn = ({ result }: ScenarioRun) =>
   new Set([...result.trace!.events(['send'])].filter(({ body }) => 'data' in (body as object)).map(({ name }) => name));
 const faults = ['2s', '5s'].map((at) => ({ do: 'pause', target: 'leader', at, for: '1ms' }) as const);

@@ -29,13 +29,13 @@ describe('a rebooted cache', () => {
       { at: '300ms', client: 'c3', request: 'read', args: { key: 'x' }, target: 'c' },
       { at: '420ms', client: 'c4', request: 'read', args: { key: 'x' }, target: 'b' },
     ],
-    faults: [...earlier, { do: 'crash', whom: 'cache', at: '140ms', for: '1ms' }],
+    faults: [...earlier, { do: 'crash', target: 'cache', at: '140ms', for: '1ms' }],
     check: { consistency: 'linearizable', model: 'kv' },
   });
 
   it.each([
     ['first', staleFill([])],
-    ['second', staleFill([{ do: 'crash', whom: 'cache', at: '10ms', for: '1ms' }])],
+    ['second', staleFill([{ do: 'crash', target: 'cache', at: '10ms', for: '1ms' }])],
   ])('refuses a value that was fetched before its %s reboot', (_, scenario) => {
     const correct = run('caching', scenario);
     expect(violated(correct)).toEqual([]);
@@ -57,7 +57,7 @@ it('a rebooted lease holder ignores a grant that it requested before the reboot'
       { at: '1700ms', client: 'c3', request: 'add', args: {}, target: 'b' },
     ],
     faults: [
-      { do: 'crash', whom: 'a', at: '650ms', for: '1ms' },
+      { do: 'crash', target: 'a', at: '650ms', for: '1ms' },
       { do: 'link', from: 'a', to: ['lock', 'storage'], rule: { hold: true }, at: '660ms', for: '3s' },
     ],
   });
@@ -77,8 +77,8 @@ it('a rebooted quorum replica may have lost a version that it had not synced', (
     ],
     // The clock reads 0 after both reboots.
     faults: [
-      { do: 'crash', whom: 'n2', at: '20ms', for: '1ms' },
-      { do: 'crash', whom: 'n2', at: '350ms', for: '1ms' },
+      { do: 'crash', target: 'n2', at: '20ms', for: '1ms' },
+      { do: 'crash', target: 'n2', at: '350ms', for: '1ms' },
     ],
   };
   // The seed decides whether the crash loses the unsynced write.

@@ -95,8 +95,8 @@ describe('swarms', () => {
 
 it('a clock can change its drift while its node is paused', () => {
   const frozen = (driftPpm: number): Scenario['faults'] => [
-    { do: 'pause', whom: 'all', at: 1_000_000, for: 1_000_000 },
-    { do: 'clock', whom: 'all', driftPpm, at: 1_700_000, for: 600_000 },
+    { do: 'pause', target: 'all', at: 1_000_000, for: 1_000_000 },
+    { do: 'clock', target: 'all', driftPpm, at: 1_700_000, for: 600_000 },
   ];
   for (const driftPpm of [-500_000, 500_000]) {
     const faults = frozen(driftPpm) ?? [];

@@ -80,7 +80,7 @@ describe('a lesson', () => {
     expect(taskWith('action', 'target')).toEqual(taskWith('hand', 'whom'));
     expect(taskWith('hand', 'whom')).toMatchObject({
       check: { action: 'crash' },
-      solution: [{ whom: 'n1' }, { target: 'n2' }],
+      solution: [{ target: 'n1' }, { target: 'n2' }],
     });
   });
 

@@ -1,6 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { targeted } from '../../engine/faults/target-key.js';
 import { UsageError } from '../../engine/index.js';
 import { buildRunModel, type RunModel } from '../../analysis/report/model/run-model.js';
 import { placeOf } from '../../teaching/reader/find-in-run.js';
@@ -93,7 +92,7 @@ function otherTargets(solution: readonly Solution[], { nodes }: RunModel): Solut
   const [first, ...rest] = solution;
   return nodes.flatMap((node): Solution[][] => {
     if ('message' in first!) return [[{ ...first, message: `peer:${node}` }, ...rest]];
-    return 'whom' in first! ? [solution.map((one) => ({ ...one, whom: node }) as Solution)] : [];
+    return 'target' in first! ? [solution.map((one) => ({ ...one, target: node }) as Solution)] : [];
   });
 }
 
@@ -135,7 +134,7 @@ describe('the tasks of the built-in lessons', () => {
 describe('a task', () => {
   const step = tasks.get('broadcast-order 5')!;
   const { check, solution: crashSequencer } = step.task!;
-  const crashOther = [targeted({ do: 'crash', target: 'n3' })];
+  const crashOther = [{ do: 'crash', target: 'n3' }];
 
   it('reports an action that is too late, which a check of the action alone accepts', () => {
     const branch = new Student(step).click(90_000, crashSequencer)!;
@@ -168,9 +167,8 @@ describe('a task', () => {
   it('can take two actions at different times, and only at the right ones', () => {
     const fencing = tasks.get('split-brain 6')!;
     const student = new Student(fencing);
-    const paused = student.click(500_000, [targeted({ do: 'pause', target: 'n1' })])!;
-    const resumedAt = (time: number): Branch =>
-      student.click(time, [targeted({ do: 'resume', target: 'n1' })], paused)!;
+    const paused = student.click(500_000, [{ do: 'pause', target: 'n1' }])!;
+    const resumedAt = (time: number): Branch => student.click(time, [{ do: 'resume', target: 'n1' }], paused)!;
     const attempts = [paused, resumedAt(510_000), resumedAt(700_000)];
     expect(attempts.map((branch) => isDone(fencing.task!.check, branch))).toEqual([false, false, true]);
   });

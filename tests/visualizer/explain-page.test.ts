@@ -9,7 +9,7 @@ import { browserMissing, launchBrowser, openPage } from './page-browser.js';
 const EVIL = '</pre></title><script>window.broken = 1</script><img src=x onerror="window.broken = 2">';
 
 const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: EVIL, seed: EVIL, bug: EVIL };
-const crash = { fault: { do: 'crash', whom: 'n2' }, says: EVIL } as const;
+const crash = { fault: { do: 'crash', target: 'n2' }, says: EVIL } as const;
 const position = { file: EVIL, line: 7, code: EVIL };
 const share = (event: number, failed: number) => ({ event, failed, runs: 60 });
 

@@ -59,7 +59,7 @@ export const staleRead = defineScenario({
       at: '900ms',
       for: '1s',
     },
-    { do: 'crash', whom: 'n5', at: '2200ms', for: '500ms' },
+    { do: 'crash', target: 'n5', at: '2200ms', for: '500ms' },
   ],
 });
 

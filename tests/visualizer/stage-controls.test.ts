@@ -20,7 +20,7 @@ describe('a request to a busy client', () => {
     request: 'write',
     args: { key: 'x', value },
   });
-  const crash: PageAction = { do: 'crash', whom: 'n3' };
+  const crash: PageAction = { do: 'crash', target: 'n3' };
   const actionsIn = (repro: string): string[] => (JSON.parse(repro) as Repro).interventions!.map((one) => one.do);
 
   it('is kept when another action follows at the same event, unless the user has rewound past it', () => {
@@ -41,9 +41,9 @@ describe('a request to a busy client', () => {
 });
 
 it('gives a branch the digest of its repro when it adds a twin, or rewinds past one', () => {
-  const crashed = engine.change(reproOf('pbft/intro'), { time: 5_000 }, [{ do: 'crash', whom: 'n4' }]).record;
-  const twinned = engine.change(crashed.repro, { event: 30 }, [{ do: 'twin', whom: 'n1' }]).record;
-  const rewound = engine.change(twinned.repro, { event: 10 }, [{ do: 'restart', whom: 'n4' }]).record;
+  const crashed = engine.change(reproOf('pbft/intro'), { time: 5_000 }, [{ do: 'crash', target: 'n4' }]).record;
+  const twinned = engine.change(crashed.repro, { event: 30 }, [{ do: 'twin', target: 'n1' }]).record;
+  const rewound = engine.change(twinned.repro, { event: 10 }, [{ do: 'restart', target: 'n4' }]).record;
   expect([twinned, rewound].map(({ header }) => header.nodes.length)).toEqual([5, 4]);
   expect(twinned.events.slice(0, 30)).toEqual(crashed.events.slice(0, 30));
   for (const { repro, footer } of [twinned, rewound]) expect(engine.open(repro).footer.digest).toBe(footer.digest);

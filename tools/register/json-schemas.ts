@@ -1,4 +1,3 @@
-import { STORED_TARGET_KEY } from '../../engine/faults/target-key.js';
 import { z } from 'zod';
 import type { AnyProtocol, OptionRule } from '../../engine/index.js';
 import { isValueList, optionRuleOf } from '../../engine/protocol/valid-options.js';
@@ -12,19 +11,12 @@ import type { Files } from './checkout.js';
 export function jsonSchemas(): Files {
   const repro = {
     title: 'A splitbrain repro',
-    ...z.toJSONSchema(reproSchema, { io: 'input', override: withWrittenTarget }),
+    ...z.toJSONSchema(reproSchema, { io: 'input' }),
   };
   return {
     'docs/schema/scenario.schema.json': `${JSON.stringify(scenarioFileSchema(), null, 2)}\n`,
     'docs/schema/repro.schema.json': `${JSON.stringify(repro, null, 2)}\n`,
   };
-}
-
-/** The parser also accepts its own output, in which a fault's `target` has another key. */
-function withWrittenTarget({ jsonSchema }: { readonly jsonSchema: z.core.JSONSchema.BaseSchema }): void {
-  const { [STORED_TARGET_KEY]: parsedKey, ...properties } = jsonSchema.properties ?? {};
-  if (parsedKey === undefined) return;
-  Object.assign(jsonSchema, { properties, required: [...(jsonSchema.required ?? []), 'target'] });
 }
 
 /** A YAML file cannot hold a model or a function, so a field that accepts one keeps only its other form. */
@@ -44,10 +36,7 @@ function scenarioFileSchema(): object {
   } = z.toJSONSchema(scenarioSchema, {
     io: 'input',
     unrepresentable: 'any',
-    override(context) {
-      withoutCode(context);
-      withWrittenTarget(context);
-    },
+    override: withoutCode,
   });
   const protocol = {
     type: 'string',

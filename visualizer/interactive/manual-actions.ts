@@ -1,4 +1,3 @@
-import { targeted } from '../../engine/faults/target-key.js';
 import { ms, seconds, type RunPosition, type TraceEvent } from '../../engine/index.js';
 import { activeAt, blockedBy } from '../../analysis/report/model/faults.js';
 import type { MessageLeg } from '../../analysis/report/model/messages.js';
@@ -33,26 +32,26 @@ export function nodeActions(view: ViewContext, node: string): readonly ManualAct
   const status = player.image.value.get(node)?.status;
   // A twin is started from the menu of its original.
   if (status === undefined || (status === 'unstarted' && isTwin(node))) return [];
-  if (status === 'down') return [{ key: 'c', says: 'restart', does: targeted({ do: 'restart', target: node }) }];
-  if (status === 'unstarted') return [{ key: 'c', says: 'start', does: targeted({ do: 'start', target: node }) }];
+  if (status === 'down') return [{ key: 'c', says: 'restart', does: { do: 'restart', target: node } }];
+  if (status === 'unstarted') return [{ key: 'c', says: 'start', does: { do: 'start', target: node } }];
   // Fire the timer that is drawn around the node. Without one, the engine picks the timer that is due next.
   const timer = nodeTimeout(model, node, player.cursor.value)?.timer;
   const timeout = { do: 'expire', node, ...(timer === undefined ? {} : { timer }) } as const;
   const twinStatus = player.image.value.get(twinName(node))?.status;
   const hasTwin = isTwin(node) || twinStatus === 'up' || twinStatus === 'paused';
   return [
-    { key: 'c', says: 'crash', does: targeted({ do: 'crash', target: node }) },
+    { key: 'c', says: 'crash', does: { do: 'crash', target: node } },
     status === 'paused'
-      ? { key: 'f', says: 'resume', does: targeted({ do: 'resume', target: node }) }
-      : { key: 'f', says: 'pause', does: targeted({ do: 'pause', target: node }) },
+      ? { key: 'f', says: 'resume', does: { do: 'resume', target: node } }
+      : { key: 'f', says: 'pause', does: { do: 'pause', target: node } },
     ...(isIsolated(view, node) ? [] : [{ key: 'x', says: 'isolate', does: isolation(view, node) }]),
     ...(status === 'paused' || !isAlone ? [] : [{ key: 'u', says: 'time out now', does: timeout }]),
-    { key: 'j', says: 'clock +1 s', isRare: true, does: targeted({ do: 'clock', target: node, jump: CLOCK_JUMP }) },
+    { key: 'j', says: 'clock +1 s', isRare: true, does: { do: 'clock', target: node, jump: CLOCK_JUMP } },
     {
       key: 'w',
       says: 'crash and wipe disk',
       isRare: true,
-      does: targeted({ do: 'crash', target: node, disk: 'wiped' }),
+      does: { do: 'crash', target: node, disk: 'wiped' },
     },
     ...(hasTwin || !isAlone ? [] : [{ key: 'y', says: 'start a twin', isRare: true, does: twinOf(model, node) }]),
   ];
@@ -81,7 +80,7 @@ export function isolation({ model, sideBySide }: ViewContext, node: string): Pag
 function twinOf(model: RunModel, node: string): PageAction {
   const others = groupOf(model, node).nodes.filter((one) => one !== node && !isTwin(one));
   const peers = [others, model.clients].flatMap((names) => names.slice(Math.ceil(names.length / 2)));
-  return targeted({ do: 'twin', target: node, ...(peers.length > 0 && { peers }) });
+  return { do: 'twin', target: node, ...(peers.length > 0 && { peers }) };
 }
 
 /**

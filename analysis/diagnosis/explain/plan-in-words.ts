@@ -2,7 +2,6 @@ import { filledIn } from '../../../engine/operations/template.js';
 import { keptInWords } from '../../../engine/faults/kinds/reset.js';
 import type { FaultField } from '../../../engine/faults/fault-kind.js';
 import { kindOf, repeatsUntilEnd } from '../../../engine/faults/fault.js';
-import { hasTarget, targetOf } from '../../../engine/faults/target-key.js';
 import { ANY_MARK } from '../../../engine/faults/triggers.js';
 import type {
   Distribution,
@@ -160,7 +159,7 @@ function happeningInWords(fault: Fault): string {
       const { fields } = kindOf(fault);
       const own = Object.entries(fault).filter(([name]) => name in fields);
       const shown = own.map(([name, value]) => [name, fieldInWords(fields[name]!, value)] as const);
-      const nodes = hasTarget(fault) ? ` ${selectorInWords(targetOf(fault))}` : '';
+      const nodes = 'target' in fault ? ` ${selectorInWords(fault.target)}` : '';
       return inWords(fault.do + nodes, Object.fromEntries(shown));
     }
   }

@@ -1,4 +1,4 @@
-import type { DEFAULT } from '../../../engine/random/choice-override.js';
+import type { ChoiceOverride } from '../../../engine/random/choice-override.js';
 
 /** Describes what happens to a message for each kind of random network choice, except latency. */
 const HAPPENS: Readonly<Record<string, string>> = {
@@ -12,7 +12,7 @@ const HAPPENS: Readonly<Record<string, string>> = {
  * 3rd Vote from n2 to n3 arrives twice".
  * @param value a number in [0, 1), or the name of the default choice
  */
-export function choiceMeaning(key: string, value: number | 'default' | typeof DEFAULT): string {
+export function choiceMeaning(key: string, value: ChoiceOverride): string {
   const [, label = key, scope = '', number = ''] = /^(\S+)(?: (.*))?#(\d+)$/.exec(key) ?? [];
   const [, from, to, type] = /^(\S+)>(\S+) (.+)$/.exec(scope) ?? [];
   const what =

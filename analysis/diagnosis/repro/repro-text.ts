@@ -1,9 +1,6 @@
 import type { ClockConfig, Micros } from '../../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../../engine/time.js';
-import { RECOVERY_SEED } from '../../../engine/random/recovery-seed.js';
 import type { Repro } from './repro.js';
-import { withTargetKey } from '../../../engine/faults/target-key.js';
-import { DEFAULT } from '../../../engine/random/choice-override.js';
 
 /** Fields that hold times, except inside request arguments and protocol options. */
 // oxfmt-ignore
@@ -34,25 +31,7 @@ export function reproText(repro: Repro): string {
 
 /** Returns the content of a repro file, with fields in canonical order and units on times. */
 export function readable(repro: Repro): object {
-  return withUnits(withWrittenNames(repro), '') as object;
-}
-
-/** Replaces the names in a parsed repro with those that repro files use. */
-function withWrittenNames(repro: Repro): object {
-  const { faults, plan, others, overrides, interventions } = repro;
-  const written = <T>(value: T): T | 'default' => (value === DEFAULT ? 'default' : value);
-  return {
-    ...repro,
-    ...(faults && { faults: faults.map(withTargetKey) }),
-    ...(plan?.faults && { plan: { ...plan, faults: plan.faults.map(withTargetKey) } }),
-    others: written(others),
-    overrides: overrides && Object.fromEntries(Object.entries(overrides).map(([key, value]) => [key, written(value)])),
-    interventions: interventions?.map((item) =>
-      item.do === 'reseed' && item.seed === RECOVERY_SEED.internal
-        ? { ...item, seed: RECOVERY_SEED.written }
-        : withTargetKey(item),
-    ),
-  };
+  return withUnits(repro, '') as object;
 }
 
 /** True if the items of this field are written one per line. */

@@ -1,4 +1,3 @@
-import { hasTarget, targetOf, targeted } from '../../../engine/faults/target-key.js';
 import type { Fault, TraceLog } from '../../../engine/index.js';
 
 const EVENTS = { deliver: 'delivered', send: 'sent', mark: 'mark' } as const;
@@ -48,14 +47,14 @@ export function triggeredByFirstEvents(injected: readonly Fault[], trace: TraceL
     events: [...trace.events([kind as keyof typeof EVENTS])],
   }));
   return injected.flatMap((fault) => {
-    const target = hasTarget(fault) && targetOf(fault);
+    const target = 'target' in fault && fault.target;
     if (typeof target !== 'string' || fault.at === undefined) return [];
     const { at, ...rest } = fault;
     return happened.flatMap(({ trigger, events }) => {
       const last = events.findLast(({ node, time }) => node === target && time < at);
       if (last?.name === undefined) return [];
       const when = { [trigger]: last.name, node: target };
-      return [targeted({ ...rest, target, when, after: at - last.time }) as Fault];
+      return [{ ...rest, target, when, after: at - last.time } as Fault];
     });
   });
 }

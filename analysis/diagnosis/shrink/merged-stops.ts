@@ -1,4 +1,3 @@
-import { targetOf } from '../../../engine/faults/target-key.js';
 import type { Fault } from '../../../engine/index.js';
 import type { RunPlan } from '../../../harness/index.js';
 
@@ -10,8 +9,7 @@ export function mergedStops(plan: RunPlan): RunPlan[] {
   const { faults = [] } = plan;
   return faults.flatMap((one, i) =>
     faults.slice(i + 1).flatMap((other): RunPlan[] => {
-      if (!isStop(one) || !isStop(other) || JSON.stringify(targetOf(one)) !== JSON.stringify(targetOf(other)))
-        return [];
+      if (!isStop(one) || !isStop(other) || JSON.stringify(one.target) !== JSON.stringify(other.target)) return [];
       const [first, last] = (one.at ?? 0) <= (other.at ?? 0) ? [one, other] : [other, one];
       const { for: lasts, ...both } = { ...last, at: first.at ?? 0 };
       const end = lasts === undefined ? {} : { for: (last.at ?? 0) + lasts - both.at };

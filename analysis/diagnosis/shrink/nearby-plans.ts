@@ -1,4 +1,3 @@
-import { hasTarget, targetOf } from '../../../engine/faults/target-key.js';
 import type { Fault, Micros } from '../../../engine/index.js';
 import { US_PER_MS } from '../../../engine/time.js';
 import { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
@@ -115,7 +114,7 @@ function oneRetargeted(plan: RunPlan, draws: SeededDraws, constraints: Constrain
  * earlier events have changed.
  */
 function oneTriggered(plan: RunPlan, draws: SeededDraws, { uponFirstEvents }: Constraints): RunPlan {
-  const nodesOf = (fault: Fault): unknown => hasTarget(fault) && targetOf(fault);
+  const nodesOf = (fault: Fault): unknown => 'target' in fault && fault.target;
   const pairs = (plan.faults ?? []).flatMap((fault) =>
     uponFirstEvents
       .filter((one) => one.do === fault.do && nodesOf(one) === nodesOf(fault))

@@ -1,6 +1,5 @@
 import { kindOf } from '../../../engine/faults/fault.js';
 import { isSelectorList, selectorOf } from '../../../engine/selectors/node-selector.js';
-import { STORED_TARGET_KEY } from '../../../engine/faults/target-key.js';
 import type { Fault, ScriptedOperation, NodeSelector } from '../../../engine/index.js';
 import { nodeNames } from '../../../engine/layout/node-names.js';
 import type { RunPlan } from '../../../harness/index.js';
@@ -60,7 +59,7 @@ export function withNames(plan: RunPlan, rename: (name: string) => string | null
       return from === null || to === null ? [] : [{ ...fault, shape: { from, to } }];
     }
     const ends = Object.entries(fault).map(([field, value]) =>
-      field === STORED_TARGET_KEY || kindOf(fault).fields[field]?.type === 'selector'
+      field === 'target' || kindOf(fault).fields[field]?.type === 'selector'
         ? [field, renamedIn(value as NodeSelector)]
         : [field, value],
     );

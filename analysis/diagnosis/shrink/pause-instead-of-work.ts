@@ -1,5 +1,4 @@
-import { targeted } from '../../../engine/faults/target-key.js';
-import type { Micros, ScriptedOperation } from '../../../engine/index.js';
+import type { Fault, Micros, ScriptedOperation } from '../../../engine/index.js';
 import type { RunPlan } from '../../../harness/index.js';
 import { nodeGroupsOf } from './smaller-parts.js';
 
@@ -26,12 +25,12 @@ export function pauseInsteadOfWork(at: Micros): (plan: RunPlan) => readonly RunP
       .flatMap((target) =>
         FROM.flatMap((from) =>
           TO.map((to) => {
-            const pause = targeted({
+            const pause: Fault = {
               do: 'pause',
               target,
               at: Math.round(at * from),
               for: Math.round(at * (to - from)),
-            });
+            };
             return { ...plan, script: few, faults: [...faults, pause], until: Math.max(plan.until, 2 * at) };
           }),
         ),

@@ -1,6 +1,5 @@
 import type { Intervention, Micros } from '../../../engine/index.js';
 import { US_PER_MS } from '../../../engine/time.js';
-import { RECOVERY_SEED } from '../../../engine/random/recovery-seed.js';
 import type { Repro } from '../repro/repro.js';
 import type { ShrinkOutcome } from './outcome.js';
 
@@ -11,7 +10,8 @@ import type { ShrinkOutcome } from './outcome.js';
  * recovery period starts, and random choices from then on.
  */
 
-const SEED = RECOVERY_SEED.internal;
+/** The seed of the random choices in the recovery period. */
+const SEED = 'recovery';
 /**
  * Extra time allowed before random choices resume, because the last fault or operation may need a few more messages to
  * trigger the bug.

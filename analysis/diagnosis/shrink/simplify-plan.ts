@@ -1,6 +1,5 @@
 import { formatPlain } from '../../../engine/content/format-plain.js';
 import { kindOf } from '../../../engine/faults/fault.js';
-import { hasTarget, targetOf } from '../../../engine/faults/target-key.js';
 import type { ClientsConfig, Fault, Micros } from '../../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../../engine/time.js';
 import type { RunPlan } from '../../../harness/index.js';
@@ -74,7 +73,7 @@ export function firstOccurrences(plan: RunPlan): RunPlan[] {
 }
 
 function isEndedBy(fault: Fault, end: Fault): boolean {
-  const nodesOf = (one: Fault): string => JSON.stringify(hasTarget(one) && targetOf(one));
+  const nodesOf = (one: Fault): string => JSON.stringify('target' in one && one.target);
   return kindOf(end).undoes?.(end, fault) === true && nodesOf(fault) === nodesOf(end);
 }
 

@@ -1,5 +1,4 @@
 import { kindOf } from '../../../engine/faults/fault.js';
-import { hasTarget, targetOf } from '../../../engine/faults/target-key.js';
 import type { Fault, Micros } from '../../../engine/index.js';
 import type { PartitionShape } from '../../../engine/network/partition.js';
 import type { Period } from '../../../harness/load/service-sample.js';
@@ -30,7 +29,7 @@ const KINDS_BY_NODE: readonly string[] = ['crash', 'pause'];
 export function faultLanes(faults: readonly TimedFault[], nodes: readonly string[], until: Micros): FaultLane[] {
   const laneOf = (kind: string, node: string | null): FaultLane => {
     const relevant = faults.filter(
-      ({ action }) => node === null || (hasTarget(action) && [targetOf(action)].flat().includes(node)),
+      ({ action }) => node === null || ('target' in action && [action.target].flat().includes(node)),
     );
     const own = relevant.filter(({ action }) => action.do === kind);
     const periods = own.map((fault) => ({ from: fault.from, to: fault.to ?? endOf(fault, relevant, until) }));

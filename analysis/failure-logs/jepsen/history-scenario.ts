@@ -8,7 +8,6 @@ import { membersAfter, membershipOf } from './membership-script.js';
 import { nemesisFaults, type NemesisFaults, type Untranslated } from './nemesis-faults.js';
 import type { TimedFault, Translation } from './nemesis/fault-schedule.js';
 import { recordedRequests } from './recorded-requests.js';
-import { STORED_TARGET_KEY } from '../../../engine/faults/target-key.js';
 
 type Faults = NonNullable<ScenarioInput['faults']>;
 type Script = NonNullable<ScenarioInput['script']>;
@@ -200,7 +199,7 @@ function isClient(name: string): boolean {
 }
 
 /** The fields of a fault that can contain node names. */
-const NODE_FIELDS = [STORED_TARGET_KEY, 'from', 'to', 'shape'] as const;
+const NODE_FIELDS = ['target', 'from', 'to', 'shape'] as const;
 
 function nodesIn(action: object): readonly string[] {
   return NODE_FIELDS.flatMap((place) => stringsIn((action as Readonly<Record<string, unknown>>)[place]));

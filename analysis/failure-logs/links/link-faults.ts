@@ -1,10 +1,10 @@
 import type { LinkException } from '../../../engine/config.js';
 import { ms, seconds, type Micros } from '../../../engine/index.js';
-import type { NormalizedInput } from '../../../harness/schema/schema.js';
+import type { ScenarioInput } from '../../../harness/schema/schema.js';
 import type { LinkLevel, LinkPeriod, RecordedLink } from './recorded-link.js';
 import { sitePairs } from './site-pairs.js';
 
-type Fault = NonNullable<NormalizedInput['faults']>[number];
+type Fault = NonNullable<ScenarioInput['faults']>[number];
 
 /** The nodes and clients of a scenario at each site of a log. */
 export type Endpoints = ReadonlyMap<string, readonly string[]>;

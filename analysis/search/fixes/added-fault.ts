@@ -1,4 +1,3 @@
-import { hasTarget, targeted, targetOf } from '../../../engine/faults/target-key.js';
 import type { Action, Fault, Micros } from '../../../engine/index.js';
 import { ms } from '../../../engine/time.js';
 import {
@@ -15,12 +14,12 @@ import { startOf, timesIn } from './plan-times.js';
 
 /** The faults that a variation may add, by their names. Each hits one node. */
 export const ADDED_ACTIONS = {
-  pause: (target) => targeted({ do: 'pause', target }),
-  crash: (target) => targeted({ do: 'crash', target }),
+  pause: (target) => ({ do: 'pause', target }),
+  crash: (target) => ({ do: 'crash', target }),
   partition: (node) => ({ do: 'partition', shape: { groups: [node, { not: node }] } }),
   link: (to) => ({ do: 'link', from: 'all', to, rule: { hold: true } }),
-  clock: (target, length) => targeted({ do: 'clock', target, jump: -length }),
-  'hold-syncs': (target) => targeted({ do: 'hold-syncs', target }),
+  clock: (target, length) => ({ do: 'clock', target, jump: -length }),
+  'hold-syncs': (target) => ({ do: 'hold-syncs', target }),
 } satisfies Record<string, (node: string, length: Micros) => Action>;
 
 type AddedKind = keyof typeof ADDED_ACTIONS;
@@ -58,7 +57,7 @@ export function addableFaults(scenario: Scenario, plan: RunPlan): AddableFaults 
     (kind) => allowsAdded(scenario, plan, kind) && !faults.some((fault) => fault.do === kind),
   );
   const nodes = fallibleNodesOf(withPlan(scenario, plan));
-  const hit = faults.flatMap((fault): unknown[] => (hasTarget(fault) ? [targetOf(fault)].flat() : []));
+  const hit = faults.flatMap((fault): unknown[] => ('target' in fault ? [fault.target].flat() : []));
   const suspects = nodes.filter((node) => hit.includes(node));
   if (kinds.length === 0 || nodes.length === 0) return undefined;
   return { kinds, nodes, suspects: suspects.length > 0 ? suspects : nodes };
@@ -97,6 +96,6 @@ function setsClockBack(fault: Fault): fault is ClockFault {
 
 /** A suspended virtual machine loses the time of its pause, so it never sees its clock go back. */
 function frozen(jump: ClockFault, length: Micros): Fault[] {
-  const pause = targeted({ do: 'pause', target: targetOf(jump), at: startOf(jump), for: length });
+  const pause: Fault = { do: 'pause', target: jump.target, at: startOf(jump), for: length };
   return [pause, { ...jump, jump: -length }];
 }

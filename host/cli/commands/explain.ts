@@ -17,6 +17,7 @@ import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { latestFailure } from '../latest-failure.js';
 import { workersOption } from '../options.js';
+import { jsonOutput } from '../json-output.js';
 
 interface ExplainFlags {
   readonly workers: number;
@@ -112,7 +113,7 @@ async function explain(file: string, flags: ExplainFlags, context: CommandContex
     terminal.out([...furtherLines(explanation, terminal, isFull), ...leftOut, ...wrote].join('\n'));
   } else {
     const { chain: links, message } = explanation;
-    terminal.out(flags.json === true ? JSON.stringify(explanation, null, 2) : mermaidOf({ links, message }));
+    terminal.out(flags.json === true ? jsonOutput(explanation) : mermaidOf({ links, message }));
     const notes = [...leftOut, ...saved];
     if (notes.length > 0) terminal.err(notes.join('\n'));
   }

@@ -41,6 +41,7 @@ import { printInputError } from '../print-input-error.js';
 import { MATRIX_HELP, writeMatrix } from '../write-matrix.js';
 import type { Settings } from '../../../harness/index.js';
 import { ignoreInterrupted } from '../../workers/pool/interruption.js';
+import { jsonOutput } from '../json-output.js';
 
 /** The report of a longer run takes a while, so its violation is printed first. */
 const QUICK_REPORT_EVENTS_MAX = 10_000;
@@ -164,7 +165,7 @@ async function runFuzz(
 
   const latest = mainRepro(report);
   if (latest !== undefined) rememberFailure(latest);
-  if (json === true) terminal.out(JSON.stringify(report, null, 2));
+  if (json === true) terminal.out(jsonOutput(report));
   else {
     await print(report, { workers, full, budget }, context);
     printFewSeeds(report, flags, context);

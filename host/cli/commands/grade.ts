@@ -6,6 +6,7 @@ import { GOAL_SEEDS, LAB_SEEDS, PROGRAM_SEEDS } from '../../../teaching/exercise
 import { type CommandContext, type TaskFlags, taskOptions } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { COMMON_OPTIONS, MORE_OPTIONS, seedOption, seedsOption, workersOption } from '../options.js';
+import { jsonOutput } from '../json-output.js';
 
 export function addGrade(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
@@ -51,7 +52,7 @@ async function runGrade(folder: string, flags: TaskFlags<GradeOptions>, context:
   const { grade } = await import('../../tasks/grade/grade.js');
   const { submissions, ...report } = await grade(folder, { ...options, ...taskOptions(context, workers) });
   const { gradeScreen } = await import('../../../analysis/report/text/grade-screen.js');
-  terminal.out(json === true ? JSON.stringify(report, null, 2) : gradeScreen(report, submissions, terminal));
+  terminal.out(json === true ? jsonOutput(report) : gradeScreen(report, submissions, terminal));
   if (report.interrupted) return EXIT.interrupted;
   return report.students.every(({ passed }) => passed) ? EXIT.ok : EXIT.violation;
 }

@@ -5,6 +5,7 @@ import { mergeScreen } from '../../../analysis/report/text/merge-screen.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { MATRIX_HELP, writeMatrix } from '../write-matrix.js';
+import { jsonOutput } from '../json-output.js';
 
 interface MergeFlags {
   readonly out: string;
@@ -34,7 +35,7 @@ async function merge(files: readonly string[], flags: MergeFlags, context: Comma
   checkOutputs([flags.html], files);
   const { mergeCampaigns } = await import('../../tasks/campaign/merge.js');
   const report = await mergeCampaigns(files, { out: flags.out, onLog: (text) => terminal.err(text) });
-  terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : mergeScreen(report, terminal, flags.full));
+  terminal.out(flags.json === true ? jsonOutput(report) : mergeScreen(report, terminal, flags.full));
   const isDrawn = await writeMatrix(report, flags, context);
   return isDrawn || report.verdict === 'violation' ? EXIT[report.verdict] : EXIT.usage;
 }

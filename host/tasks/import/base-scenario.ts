@@ -4,7 +4,6 @@ import { formatDuration, type Micros } from '../../../engine/time.js';
 import { onOneLine } from '../../../analysis/report/text/record-screen.js';
 import type { Experiment, Scenario, ScenarioInput } from '../../../harness/index.js';
 import { catalogue } from '../../../scenarios/index.js';
-import { withTargetKey } from '../../../engine/faults/target-key.js';
 import { historyCheckOf } from '../../../harness/history/history-checks.js';
 import { loadScenario } from '../../input/loading/load.js';
 
@@ -130,7 +129,7 @@ export function scenarioText(base: Scenario, comment: readonly string[], changes
     summary,
     importedFrom,
     ...input,
-    ...(faults && { faults: faults.map(withTargetKey) }),
+    ...(faults && { faults }),
   };
   return comment.map((line) => `# ${onOneLine(line)}\n`).join('') + stringify(text);
 }

@@ -1,6 +1,7 @@
 import type { NemesisNote } from '../../../checkers/index.js';
 import type { Fault, History, HistoryEvent, Micros, Plain, TraceEvent, Value } from '../../../engine/index.js';
 import { leads } from '../../../analysis/report/embed/leading-role.js';
+import { withEarlierKey } from '../../../engine/faults/earlier-key.js';
 
 /**
  * Converts faults and leadership changes into Jepsen nemesis events, such as `start-partition` and `stop-leader`.
@@ -22,7 +23,11 @@ export function nemesisOf(events: Iterable<TraceEvent>, injected: readonly Fault
     if (name === 'end') return note(time, `stop-${family}`, details);
     // If an event triggered the fault, the time stored in `injected` is one microsecond after that event.
     const exact = (injected[next]?.at ?? Infinity) <= time + 1 ? injected[next++] : undefined;
-    note(time, `start-${family}`, exact === undefined ? details : { ...details, fault: exact as unknown as Value });
+    note(
+      time,
+      `start-${family}`,
+      exact === undefined ? details : { ...details, fault: withEarlierKey(exact) as unknown as Value },
+    );
   };
   const noteLeadership = (time: Micros, node: string, now: NemesisNote | undefined): void => {
     const before = leading.get(node);

@@ -5,7 +5,7 @@ import { LiveEngine } from '../../../visualizer/live/live-engine.js';
 import { readAddress } from '../../../visualizer/source/address.js';
 
 /** The client c2 asks n3 first. */
-const options = { seed: '1', faults: [{ do: 'crash', whom: 'n3', at: 0, for: 5_000_000 }] };
+const options = { seed: '1', faults: [{ do: 'crash', target: 'n3', at: 0, for: 5_000_000 }] };
 const scenario = withSettings(scenarioNamed('cap/intro'), { faults: '[]' });
 const pinned = withSettings(scenario, { 'clients.target': 'pinned' });
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { neededText } from '../../../analysis/diagnosis/explain/explanation.js';
 
-const fault = { do: 'crash', whom: 'n2' } as const;
+const fault = { do: 'crash', target: 'n2' } as const;
 const operation = { at: 0, client: 'c1', request: 'read' } as const;
 const part = (needed: boolean) => ({ says: 'crash n2', needed, fault, operation });
 

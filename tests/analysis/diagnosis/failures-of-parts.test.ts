@@ -75,12 +75,12 @@ describe('shrinking a composed system', () => {
     const plan = {
       parts: { db: { nodes: 2, copies: 3 } },
       script: [{ at: 0, client: 'c1', request: 'compact', target: 'db3' }],
-      faults: [{ do: 'crash', whom: ['db2-1', 'db3-2', 'db3/leader'] }],
+      faults: [{ do: 'crash', target: ['db2-1', 'db3-2', 'db3/leader'] }],
       until: 1,
     } as const;
     const summaries = (special: string[]) =>
       fewerNodes(plan, special).map((one) => [one.parts!['db'], one.script![0]?.target, one.faults![0]]);
-    const crashOf = (whom: unknown) => ({ do: 'crash', whom });
+    const crashOf = (target: unknown) => ({ do: 'crash', target });
     expect(summaries([])).toEqual([
       [{ nodes: 2, copies: 2 }, undefined, crashOf('db2-1')],
       [{ nodes: 2, copies: 2 }, 'db2', crashOf(['db2-2', 'db2/leader'])],

@@ -181,7 +181,7 @@ describe('the key steps of a bug without a switch', () => {
         protocol: { ...register, invariants: [{ ...monotonic, whileDown }] },
         script: [write('100ms', 'c1', 1)],
         disk: { syncLatency: '50ms' },
-        faults: [{ do: 'crash', whom: 'n1', at: '120ms', for: '10ms' }],
+        faults: [{ do: 'crash', target: 'n1', at: '120ms', for: '10ms' }],
       }),
     );
     expect(says.slice(-lastSteps.length)).toEqual(lastSteps);

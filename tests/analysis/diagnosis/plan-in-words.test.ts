@@ -11,11 +11,11 @@ const mostlyQuick = {
 
 it.each<[Fault, string]>([
   [
-    { do: 'crash', whom: { random: 1 }, at: 300_000, for: 4_000, times: 60, every: 110_000 },
+    { do: 'crash', target: { random: 1 }, at: 300_000, for: 4_000, times: 60, every: 110_000 },
     'crash any node, at 300 ms for 4 ms, up to 60 times, every 110 ms',
   ],
   [
-    { do: 'crash', whom: 'subject', when: { mark: 'voted', nth: 2 }, after: 160_000 },
+    { do: 'crash', target: 'subject', when: { mark: 'voted', nth: 2 }, after: 160_000 },
     'crash the triggering node, 160 ms after the 2nd voted',
   ],
   [
@@ -23,7 +23,7 @@ it.each<[Fault, string]>([
     'messages from n1: latency 1 ms to 200 ms, at 0 s',
   ],
   [
-    { do: 'slow', whom: 'n2', processing: { exponential: { mean: 4_000 } }, at: 0 },
+    { do: 'slow', target: 'n2', processing: { exponential: { mean: 4_000 } }, at: 0 },
     'slow n2 (processing 4 ms on average), at 0 s',
   ],
   [{ do: 'link', from: 'n1', rule: { hold: false }, at: 0 }, 'messages from n1: not held, at 0 s'],

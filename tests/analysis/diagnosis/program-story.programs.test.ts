@@ -92,7 +92,7 @@ describe('the key steps of a failure of programs', () => {
   });
 
   test.each([
-    ['a pause joins', [{ do: 'pause', whom: 'server', at: '120ms', for: '150ms' }], ['one read returns 3 packets']],
+    ['a pause joins', [{ do: 'pause', target: 'server', at: '120ms', for: '150ms' }], ['one read returns 3 packets']],
     ['nothing joins', [], []],
   ] as const)('say how many packets one read returned, if %s them', async (_, faults, expected) => {
     const files = {

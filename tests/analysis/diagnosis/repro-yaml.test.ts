@@ -15,14 +15,14 @@ const repro: Repro = {
     nodes: 3,
     clocks: { offsetMax: 0, driftPpmMax: 0 },
     script: [{ at: 1_800_000, client: 'c1', request: 'write', args: { key: 'a, b: #c', value: 1 } }],
-    faults: [{ do: 'crash', whom: 'n1', for: 20_500, at: 0 }],
+    faults: [{ do: 'crash', target: 'n1', for: 20_500, at: 0 }],
     until: 10_000_000,
   },
-  others: 'dull',
+  others: 'default',
   overrides: {
     'net.duplicate n2>n3 Vote#3': 0,
     'node.election-timeout n1#12': 0.9,
-    'net.latency n1>n2 Vote#1': 'dull',
+    'net.latency n1>n2 Vote#1': 'default',
   },
 };
 
@@ -55,13 +55,18 @@ overrides: # exceptions, each a number in [0, 1) or "default"
   });
 
   it('writes standard names for stored values, and still reads the old ones', () => {
-    const recovering: Repro = { ...repro, interventions: [{ do: 'reseed', seed: 'peace', afterTime: 2_000_000 }] };
+    const recovering: Repro = { ...repro, interventions: [{ do: 'reseed', seed: 'recovery', afterTime: 2_000_000 }] };
     for (const text of [reproYaml(recovering), reproText(recovering)]) {
       expect(text).toMatch(/seed"?: "?recovery/);
       expect(text).not.toMatch(/dull|peace/);
       expect(readRepro(text, 'new')).toEqual(recovering);
     }
-    expect(readRepro(JSON.stringify(recovering), 'old.json')).toEqual(recovering);
+    const old = JSON.stringify(recovering)
+      .replaceAll('"default"', '"dull"')
+      .replace('"recovery"', '"peace"')
+      .replace('"crash","target"', '"crash","whom"');
+    expect(old).toMatch(/whom.*dull.*peace/);
+    expect(readRepro(old, 'old.json')).toEqual(recovering);
   });
 
   it('preserves any string', async () => {

@@ -8,7 +8,7 @@ const whole = {
   version: 1,
   scenario: 'raft/leader-crash',
   seed: '7',
-  faults: [{ do: 'crash', whom: 'n1', at: '1s', for: 500_000 }],
+  faults: [{ do: 'crash', target: 'n1', at: '1s', for: 500_000 }],
   network: { loss: 0.1, latency: '5ms' },
   overrides: { 'net.loss n1>n2 AppendEntries#3': 0.999 },
 };

@@ -8,7 +8,7 @@ import { ShrinkSearch } from '../../../analysis/diagnosis/shrink/search.js';
 import { Workers } from '../../../analysis/diagnosis/shrink/workers.js';
 import type { RunPlan } from '../../../harness/index.js';
 
-const crashes: Fault[] = ['n1', 'n2', 'n3'].map((whom) => ({ do: 'crash', whom, at: 0 }));
+const crashes: Fault[] = ['n1', 'n2', 'n3'].map((target) => ({ do: 'crash', target, at: 0 }));
 const planOf = (nodes: number, faults: number): RunPlan => ({ nodes, faults: crashes.slice(0, faults), until: 1_000 });
 const found: Repro = { format: 'splitbrain-repro', version: 1, scenario: 'made-up', seed: '1', plan: planOf(3, 3) };
 

@@ -39,7 +39,7 @@ describe('likelySubset', () => {
 });
 
 test('rounding widens a fault, but never shortens the recovery period of a liveness violation', () => {
-  const faults: Fault[] = [{ do: 'crash', whom: 'n1', at: ms(1_234), for: ms(500) }];
+  const faults: Fault[] = [{ do: 'crash', target: 'n1', at: ms(1_234), for: ms(500) }];
   const times = (keepsRecovery: boolean) =>
     withRoundTimes({ nodes: 1, faults, script: [], until: ms(2_000) }, keepsRecovery)[0]!.faults;
   expect(times(false)).toMatchObject([{ at: ms(1_000), for: ms(1_000) }]);

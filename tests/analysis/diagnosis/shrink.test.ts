@@ -189,7 +189,7 @@ it('does not count a failing candidate if its plan is invalid', () => {
     ...repro,
     plan: { ...repro.plan!, faults: [...repro.plan!.faults!, fault] },
   });
-  const idle = { do: 'crash', whom: 'n1', when: { sent: 'InstallSnapshot' } } as const;
+  const idle = { do: 'crash', target: 'n1', when: { sent: 'InstallSnapshot' } } as const;
   expect(tryRepro(scenario, withFault(idle)).cause).not.toBeNull();
   expect(tryRepro(scenario, withFault({ ...idle, when: { sent: 'NoSuchMessage' } })).cause).toBeNull();
 });
@@ -204,12 +204,12 @@ it('gives the same result and run count for any number of workers', async () => 
 
 it('uses default choices before the recovery period, and random choices during it', async () => {
   const [scenario, , { repro }] = await shrunk('quorum/stormy-small', 'hashes-keys-only', '16', 750, UNIFORM);
-  expect(repro.others).toBe('dull');
+  expect(repro.others).toBe('default');
   const lastAsked = Math.max(...repro.plan!.script!.map(({ at }) => at));
-  const [peace] = readRepro(reproText(repro), 'small.json').interventions!;
-  expect(peace).toMatchObject({ do: 'reseed' });
-  expect(peace!.afterTime).toBeLessThanOrEqual(lastAsked + 500_000);
-  expect(repro.plan!.until - peace!.afterTime!).toBeGreaterThan(10_000_000);
+  const [reseed] = readRepro(reproText(repro), 'small.json').interventions!;
+  expect(reseed).toMatchObject({ do: 'reseed' });
+  expect(reseed!.afterTime).toBeLessThanOrEqual(lastAsked + 500_000);
+  expect(repro.plan!.until - reseed!.afterTime!).toBeGreaterThan(10_000_000);
   expect(runRepro(scenario, repro).violations[0]?.property).toBe('Convergence');
 });
 

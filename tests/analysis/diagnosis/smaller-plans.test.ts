@@ -12,7 +12,7 @@ const plan: RunPlan = {
   script: [{ at: 3_100_000, client: 'c1', request: 'read', target: 'n2' }],
   faults: [
     { do: 'partition', shape: { groups: [['n1', 'n2', 'n3'], ['n4']] }, at: 100_000, for: 4_000_000 },
-    { do: 'crash', whom: 'n1', at: 3_000_000, for: 50_000 },
+    { do: 'crash', target: 'n1', at: 3_000_000, for: 50_000 },
   ],
   until: 5_000_000,
 };
@@ -39,7 +39,7 @@ it('moves the end of a trigger and of an opening phase when it cuts an idle peri
   const later: RunPlan = {
     ...plan,
     clients: { count: 1, operations: [], opening: { until: 3_500_000 } },
-    faults: [{ do: 'crash', whom: 'n1', when: { mark: '*', from: 3_000_000, until: 3_200_000 } }],
+    faults: [{ do: 'crash', target: 'n1', when: { mark: '*', from: 3_000_000, until: 3_200_000 } }],
   };
   expect(planWithout(later, { from: 300_000, length: 2_400_000 })).toMatchObject({
     clients: { opening: { until: 1_100_000 } },
@@ -49,7 +49,7 @@ it('moves the end of a trigger and of an opening phase when it cuts an idle peri
 
 it('ends a compressed plan earlier, but not within its first second', () => {
   const endWith = (at: number): number =>
-    withEarlierEnd({ ...plan, script: [], faults: [{ do: 'crash', whom: 'n1', at }] }, plan).until;
+    withEarlierEnd({ ...plan, script: [], faults: [{ do: 'crash', target: 'n1', at }] }, plan).until;
   expect([endWith(2_000_000), endWith(0)]).toEqual([2_900_000, 1_000_000]);
 });
 
@@ -74,7 +74,7 @@ it('removes an opening phase, but keeps generating clients away from crashed nod
 const constraints: Constraints = {
   special: ['n1'],
   counts: { snapshotAfter: 100 },
-  uponFirstEvents: [{ do: 'crash', whom: 'n1', when: { mark: 'compacted-log', node: 'n1' }, for: 50_000 }],
+  uponFirstEvents: [{ do: 'crash', target: 'n1', when: { mark: 'compacted-log', node: 'n1' }, for: 50_000 }],
 };
 
 it('generates plan variations that are never larger, some with lower thresholds or event-triggered faults', () => {
@@ -98,7 +98,9 @@ it('generates smaller random subplans that leave nodes with a special role uncha
   const parts = Array.from({ length: 200 }, (_, seed) => randomSubplan(plan, constraints, String(seed)));
   expect(new Set(parts.map(({ faults, script }) => faults!.length + script!.length))).toEqual(new Set([0, 1, 2]));
   expect(new Set(parts.map(({ nodes }) => nodes))).toEqual(new Set([2, 3, 4]));
-  const crashed = parts.flatMap(({ faults }) => faults!.flatMap((fault) => (fault.do === 'crash' ? [fault.whom] : [])));
+  const crashed = parts.flatMap(({ faults }) =>
+    faults!.flatMap((fault) => (fault.do === 'crash' ? [fault.target] : [])),
+  );
   expect(new Set(crashed)).toEqual(new Set(['n1']));
 });
 

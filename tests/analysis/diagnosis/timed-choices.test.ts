@@ -42,7 +42,7 @@ it('a run is reproduced by replaying its choices, whether they are matched by ti
   const scenario = { ...(scenarioNamed('raft/stormy') as Scenario), until: 1_500_000 };
   const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: scenario.name, seed: '1' };
   const { choices } = writtenOut(scenario, repro);
-  const other = { ...repro, seed: '2', others: 'dull' } as const;
+  const other = { ...repro, seed: '2', others: 'default' } as const;
   expect(tryRepro(scenario, { ...other, like: choices })).toEqual(tryRepro(scenario, repro));
   expect(runRepro(scenario, { ...other, overrides: overridesOf(choices) }).result.digest).toBe(
     runRepro(scenario, repro).result.digest,

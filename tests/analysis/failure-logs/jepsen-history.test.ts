@@ -61,20 +61,20 @@ describe('other faults', () => {
       did('start', 'all'),
       did('start', { n2: 'started' }),
     ];
-    expect(strikesOf(...killed)).toEqual([[1, 3, { do: 'crash', whom: 'n2' }]]);
+    expect(strikesOf(...killed)).toEqual([[1, 3, { do: 'crash', target: 'n2' }]]);
     const paused = [did('pause', { n1: 'paused' }), did('resume', { n1: 'resumed' })];
-    expect(strikesOf(...paused)).toEqual([[0, 1, { do: 'pause', whom: 'n1' }]]);
+    expect(strikesOf(...paused)).toEqual([[0, 1, { do: 'pause', target: 'n1' }]]);
     const old = [
       did('start', null),
       did('start', { n1: ['killed', 'java'] }),
       did('stop', null),
       did('stop', { n1: ['restarted', 'java'] }),
     ];
-    expect(strikesOf(...old)).toEqual([[1, 3, { do: 'crash', whom: 'n1' }]]);
+    expect(strikesOf(...old)).toEqual([[1, 3, { do: 'crash', target: 'n1' }]]);
   });
 
   it('a clock reset undoes all earlier jumps', () => {
-    const jump = (ms: number) => ({ do: 'clock', whom: 'n1', jump: `${ms} ms` });
+    const jump = (ms: number) => ({ do: 'clock', target: 'n1', jump: `${ms} ms` });
     const clocks = [did('bump-clock', { n1: 250 }), did('bump-clock', { n1: -50 }), did('reset-clock', ['n1'])];
     expect(strikesOf(...clocks).map(([, , action]) => action)).toEqual([jump(250), jump(-50), jump(-200)]);
   });
@@ -86,8 +86,8 @@ describe('other faults', () => {
     );
     const { faults } = scenarioOfHistory(history, { from: 0, length: 1e6, speed: 1, protocol: raft });
     expect(faults).toEqual([
-      { do: 'clock', whom: 'n1', jump: '20 ms', at: '0 ms', every: '200 ms', times: 5 },
-      { do: 'clock', whom: 'n1', jump: '-20 ms', at: '100 ms', every: '200 ms', times: 5 },
+      { do: 'clock', target: 'n1', jump: '20 ms', at: '0 ms', every: '200 ms', times: 5 },
+      { do: 'clock', target: 'n1', jump: '-20 ms', at: '100 ms', every: '200 ms', times: 5 },
     ]);
   });
 
@@ -153,7 +153,7 @@ it('a window of a history can be replayed at a higher speed and with renamed nod
   );
   const wish = { nodes: ['db', 'web1'], from: 1_500_000, length: 1_000_000, speed: 10, protocol: raft };
   const { faults, script } = scenarioOfHistory(history, wish);
-  expect(faults).toEqual([{ do: 'crash', whom: 'n2', at: '0 ms' }]);
+  expect(faults).toEqual([{ do: 'crash', target: 'n2', at: '0 ms' }]);
   expect(script).toEqual([{ at: '50 ms', client: 'c1', request: 'read', args: { key: 'x' } }]);
   expect(() => scenarioOfHistory(history, { ...wish, nodes: ['db'] })).toThrow('--nodes must include web1');
 });

@@ -1,6 +1,5 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { hasTarget, targetOf } from '../../../engine/faults/target-key.js';
 import type { AnyProtocol, Value } from '../../../engine/index.js';
 import { scenarioOfHistory } from '../../../analysis/failure-logs/jepsen/history-scenario.js';
 import { nemesisFaults } from '../../../analysis/failure-logs/jepsen/nemesis-faults.js';
@@ -22,7 +21,7 @@ const isolate = (f: string): Step[] =>
 
 function scheduleOf(operations: readonly Step[][]): string[] {
   return nemesisFaults(historyOf(...operations.flat())).timedFaults.map(({ action, from, to }) => {
-    const target = hasTarget(action) ? ` ${String(targetOf(action))}` : '';
+    const target = 'target' in action ? ` ${String(action.target)}` : '';
     return `${action.do}${target} from ${from / 1e6}${to === null ? '' : ` to ${to / 1e6}`}`;
   });
 }
@@ -132,7 +131,7 @@ describe('each fault has its own start and end', () => {
 
   it('a crash in a history of splitbrain is drawn until its restart', () => {
     const own = (fault: Value): Step[] => [did('start-crash', { says: 'a fault', fault })];
-    const { lanes } = replayOf([own({ do: 'crash', whom: ['n1', 'n2'] }), own({ do: 'restart', whom: 'n1' })]);
+    const { lanes } = replayOf([own({ do: 'crash', target: ['n1', 'n2'] }), own({ do: 'restart', target: 'n1' })]);
     expect(lanes).toEqual([
       { kind: 'crash', node: 'n1', periods: [{ from: 0, to: 1e6 }] },
       { kind: 'crash', node: 'n2', periods: [{ from: 0, to: 100e6 }] },

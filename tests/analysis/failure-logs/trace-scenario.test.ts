@@ -42,9 +42,9 @@ describe('a failure trace', () => {
     ]);
     expect(until).toBe(10_000_000);
     expect(faults).toEqual([
-      { do: 'crash', whom: 'n1', at: '1000 ms', for: '1000 ms' },
-      { do: 'crash', whom: 'n2', at: '1100 ms', for: '200 ms' },
-      { do: 'crash', whom: 'n1', at: '9000 ms', for: '1000 ms' },
+      { do: 'crash', target: 'n1', at: '1000 ms', for: '1000 ms' },
+      { do: 'crash', target: 'n2', at: '1100 ms', for: '200 ms' },
+      { do: 'crash', target: 'n1', at: '9000 ms', for: '1000 ms' },
     ]);
   });
 
@@ -74,7 +74,7 @@ describe('a failure trace', () => {
     const [fault] = relive(partly, { ...wish, length: 10, speed: 1 }).faults;
     expect(fault).toMatchObject({ do: 'link', from: 'n1', rule: { loss: 0.25 } });
     const slow = relive(partly, { ...wish, length: 10, speed: 1, partial: 'slow', slowness: 40_000 });
-    expect(slow.faults).toEqual([{ do: 'slow', whom: 'n1', processing: '10 ms', at: '0 ms', for: '10000 ms' }]);
+    expect(slow.faults).toEqual([{ do: 'slow', target: 'n1', processing: '10 ms', at: '0 ms', for: '10000 ms' }]);
   });
 
   it('replays each phase of an outage whose share changes', () => {
@@ -93,7 +93,10 @@ describe('a failure trace', () => {
     expect(relive(single, { count: 3 }).remarks[0]).toMatch(/only one node; to get 3, pass --fill healthy/);
     const replay = (fill: 'healthy' | 'shifted') => {
       const { nodes, faults } = relive(single, { count: 3, fill });
-      return [nodes.length, ...faults.map((fault) => `${(fault as { whom: string }).whom} ${fault.at} ${fault.for}`)];
+      return [
+        nodes.length,
+        ...faults.map((fault) => `${(fault as { target: string }).target} ${fault.at} ${fault.for}`),
+      ];
     };
     expect(replay('healthy')).toEqual([3, 'n1 15000 ms 10000 ms']);
     expect(replay('shifted')).toEqual([
@@ -106,8 +109,8 @@ describe('a failure trace', () => {
   });
 
   it.each([
-    ['wipe', { do: 'crash', disk: 'wiped', whom: 'n1' }],
-    ['slow', { do: 'slow', whom: 'n1', processing: '100 ms' }],
+    ['wipe', { do: 'crash', disk: 'wiped', target: 'n1' }],
+    ['slow', { do: 'slow', target: 'n1', processing: '100 ms' }],
     ['zone', { do: 'partition', shape: { isolate: ['n1', 'n3'] } }],
   ] as const)('turns outages into %s on request', (means, fault) => {
     const text = 'start_time,end_time,node,rack\n0,10,a,1\n20,21,b,2\n30,31,c,1';

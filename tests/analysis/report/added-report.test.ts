@@ -23,9 +23,9 @@ describe("the summary of a swarm's additions", () => {
       nodes: 3,
       options: { snapshotAfter: 1, readMode: 'lease' },
       faults: [
-        { do: 'crash', whom: 'leader', at: 1, for: 1 },
+        { do: 'crash', target: 'leader', at: 1, for: 1 },
         { do: 'link', rule: { latency: { mixture } }, at: 1 },
-        { do: 'restart', whom: 'n1', at: 1 },
+        { do: 'restart', target: 'n1', at: 1 },
         { do: 'link', rule: { loss: 0.5 }, at: 1 },
       ],
       script: ['elect', 'elect'].map((request) => ({ at: 1, client: 'c3', request })),
@@ -48,7 +48,7 @@ describe("the summary of a swarm's additions", () => {
 
   it('lists a permanent outage, clock resets and an opening phase', () => {
     const added: Added = {
-      faults: [{ do: 'crash', whom: 'n1', at: 1 }],
+      faults: [{ do: 'crash', target: 'n1', at: 1 }],
       clocks: { resetOnRestart: true },
       clients: { opening: { until: 500_000, keys: 1 } },
     };

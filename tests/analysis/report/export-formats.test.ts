@@ -22,8 +22,8 @@ const RUNS = {
 network: { latency: { uniform: [1ms, 30ms] }, loss: 0.1, duplicate: 0.2 }
 clients: { ${WRITES}, rate: 60 }
 faults:
-  - { do: pause, whom: all, at: 400ms, for: 100ms }
-  - { do: crash, whom: n1, at: 450ms, for: 7us }`),
+  - { do: pause, target: all, at: 400ms, for: 100ms }
+  - { do: crash, target: n1, at: 450ms, for: 7us }`),
 };
 
 /**

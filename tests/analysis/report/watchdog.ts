@@ -57,6 +57,6 @@ export function watchdog(background?: Protocol<Watchdog>['background'], beatsMax
     nodes: 2,
     until: '200ms',
     network: { latency: '1ms' },
-    faults: [{ at: '105ms', do: 'crash', whom: 'n1' }],
+    faults: [{ at: '105ms', do: 'crash', target: 'n1' }],
   });
 }

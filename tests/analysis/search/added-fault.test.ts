@@ -54,7 +54,7 @@ const REPRO = {
     until: ms(2_000),
     clocks: true,
     script: [{ at: ms(600), client: 'c1', request: 'ping', args: {} }],
-    faults: [{ do: 'clock', whom: 'n1', jump: -ms(900), at: ms(100) }],
+    faults: [{ do: 'clock', target: 'n1', jump: -ms(900), at: ms(100) }],
   },
 };
 

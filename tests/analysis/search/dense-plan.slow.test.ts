@@ -52,7 +52,7 @@ describe('the plans of the dense planner', () => {
     { network: { latency: 0 } },
     { network: { latency: '3s' } },
     { swarm: { families: ['disk', 'membership'] } },
-    { swarm: { permanent: true, nodesMin: 2 }, faults: [{ do: 'crash', whom: 'n1', at: '1s', for: '1s' }] },
+    { swarm: { permanent: true, nodesMin: 2 }, faults: [{ do: 'crash', target: 'n1', at: '1s', for: '1s' }] },
     { clients: { count: 2, rate: 10, start: '9s', operations: [{ request: 'read' }] } },
   ])('are valid repros of bounded size for %j', (more) => {
     const scenario = generic(more);
@@ -125,7 +125,7 @@ describe('the plans of the dense planner', () => {
 
   it('keep the length and nodes of a scenario with its own faults and no permanent outages', () => {
     const plans = plansOf(
-      generic({ faults: [{ do: 'crash', whom: 'n1', at: '1s', for: '1s' }], swarm: { permanent: false } }),
+      generic({ faults: [{ do: 'crash', target: 'n1', at: '1s', for: '1s' }], swarm: { permanent: false } }),
     );
     for (const { added, endOnRecoveryFrom } of plans)
       expect([endOnRecoveryFrom, added.nodes]).toEqual([undefined, undefined]);
@@ -133,7 +133,7 @@ describe('the plans of the dense planner', () => {
   });
 
   it('vary the clients of a scenario with its own faults, unless it has a property', () => {
-    const faults = [{ do: 'crash', whom: 'n1', at: '1s', for: '1s' }];
+    const faults = [{ do: 'crash', target: 'n1', at: '1s', for: '1s' }];
     const properties = [{ property: 'eventually', holds: { mark: 'became-leader' }, within: '2s' }];
     const variesClients = (more) =>
       plansOf(generic({ faults, swarm: { permanent: false }, ...more })).some(({ added }) => added.clients);

@@ -63,7 +63,7 @@ it('a drawn jump of a clock stays', () => {
 it('a crash that is thinned out to one injection is not repeated until the run ends', () => {
   const crashes = Array.from({ length: 30 }, (_, at) => ({
     do: 'crash',
-    whom: 'n1',
+    target: 'n1',
     at,
     for: 1,
     every: 100,

@@ -51,7 +51,7 @@ describe('the shrunk repro of a planted bug', () => {
 
 describe('a plan with one write and default choices', () => {
   const script = [{ at: 0, client: 'c1', request: 'write', args: { key: 'x', value: 1 } }];
-  const repro: Repro = { ...ABOUT, plan: { nodes: 3, until: named('raft/stormy').until, script }, others: 'dull' };
+  const repro: Repro = { ...ABOUT, plan: { nodes: 3, until: named('raft/stormy').until, script }, others: 'default' };
 
   it('need not serve a read if it is the repro of another property', () => {
     const { verdict, coverage } = runRepro(named('raft/stormy'), { ...repro, property: 'Log Matching' });
@@ -70,8 +70,8 @@ describe('a variation', () => {
   const twoFaults = ([start, first, between, second, quiet]: number[], kind = 'crash'): Repro => {
     const at = start + first + between;
     const faults = [
-      { do: kind, whom: 'n1', at: start, for: first },
-      { do: 'crash', whom: 'n2', at, for: second },
+      { do: kind, target: 'n1', at: start, for: first },
+      { do: 'crash', target: 'n2', at, for: second },
     ];
     const plan = { nodes: 3, clients: raft.clients, faults, until: at + second + quiet };
     return { ...ABOUT, plan, property: 'progress' } as Repro;

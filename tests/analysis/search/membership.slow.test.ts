@@ -81,7 +81,7 @@ describe('without the declaration', () => {
       ...more,
     });
     const script = [{ at: seconds(1), client: 'c9', request, args: args ?? { server: 'n3' } }];
-    const faults = [{ do: 'crash', whom: ['n1', 'n2'], at: seconds(2) }];
+    const faults = [{ do: 'crash', target: ['n1', 'n2'], at: seconds(2) }];
     const repro = reproOf({ scenario, seed: '1', property: 'progress', digest: null }, {}, { script, faults });
     const { verdict, warnings } = runRepro(scenario, { ...repro, fuzzed: true });
     expect({ verdict, warnings }).toMatchObject(expected);
@@ -90,7 +90,7 @@ describe('without the declaration', () => {
 
 it('a stall in an outage only warns if the scenario has "membership", but no node declares its voters', () => {
   const scenario = changing({ protocol: { ...changingRaft, position: () => null }, ...CLAIMS_OUTAGES });
-  const faults = [{ do: 'crash', whom: ['n1', 'n2'], at: seconds(2) }];
+  const faults = [{ do: 'crash', target: ['n1', 'n2'], at: seconds(2) }];
   const repro = reproOf({ scenario, seed: '1', property: 'progress', digest: null }, {}, { faults });
   const { verdict, warnings } = runRepro(scenario, { ...repro, fuzzed: true });
   expect(verdict).toBe('ok');

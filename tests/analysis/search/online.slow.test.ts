@@ -216,12 +216,12 @@ describe('checking properties online', () => {
     [
       'mutual exclusion',
       store('leases/happy-path', {
-        faults: [{ do: 'pause', whom: 'subject', when: { mark: 'checked-lease' }, for: '3s' }],
+        faults: [{ do: 'pause', target: 'subject', when: { mark: 'checked-lease' }, for: '3s' }],
       }),
     ],
     [
       'nobody is blocked',
-      store('two-phase-commit/happy-path', { faults: [{ do: 'crash', whom: 'n1', at: '1s', for: '2s' }] }),
+      store('two-phase-commit/happy-path', { faults: [{ do: 'crash', target: 'n1', at: '1s', for: '2s' }] }),
     ],
     ['uniform total order', inCourseOf('multi-paxos/happy-path', 'multi-paxos/bug-own-vote'), 'learns-any-vote'],
     ['primary order', inCourseOf('zab/two-leaders', 'zab/bug-missed-proposal'), 'proposes-to-acknowledged'],

@@ -27,8 +27,8 @@ function scenarioWith(swarm) {
 }
 
 const FAULTS = [
-  { do: 'clock', whom: 'n1', driftPpm: 10, at: ms(50) },
-  { do: 'crash', whom: 'n1', at: ms(100), for: ms(50) },
+  { do: 'clock', target: 'n1', driftPpm: 10, at: ms(50) },
+  { do: 'crash', target: 'n1', at: ms(100), for: ms(50) },
 ];
 const probes = new ProbeCache(({ scenario, probe }) => probe(planOf(scenario, { faults: FAULTS, until: ms(600) })));
 

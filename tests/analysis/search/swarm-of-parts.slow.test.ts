@@ -34,8 +34,8 @@ describe('the swarm of a composed system', () => {
   it('aims at leaders, whole copies, calls and replies', () => {
     const text = JSON.stringify(plansOf(beforeRaft(), 100));
     for (const expected of [
-      '"whom":"db2/leader"',
-      '"whom":"db1"',
+      '"target":"db2/leader"',
+      '"target":"db1"',
       '"groups":[["db1-',
       '"groups":["edge","db',
       '"types":["request:write"]',
@@ -50,7 +50,9 @@ describe('the swarm of a composed system', () => {
     const parts = { edge: { protocol: proxy, nodes: 2, uses: { next: 'db' } }, db: { protocol: fragile, nodes: 2 } };
     const faults = injected(beforeRaft({ parts, until: '300ms' }), 40);
     const kindsAt = (part: string): Set<string> =>
-      new Set(faults.filter((fault) => 'whom' in fault && String(fault.whom).includes(part)).map((fault) => fault.do));
+      new Set(
+        faults.filter((fault) => 'target' in fault && String(fault.target).includes(part)).map((fault) => fault.do),
+      );
     expect([...kindsAt('db')].filter((kind) => kind !== 'slow')).toEqual(['pause']);
     expect(kindsAt('edge')).toContain('crash');
   });
@@ -71,7 +73,7 @@ describe('the swarm of a composed system', () => {
         .filter(isEndless);
     expect(lasting(false)).toEqual([]);
     expect(lasting(true).length).toBeGreaterThan(0);
-    for (const fault of lasting(true)) expect(fault).toMatchObject({ whom: [expect.stringMatching(/^db\d?-\d$/)] });
+    for (const fault of lasting(true)) expect(fault).toMatchObject({ target: [expect.stringMatching(/^db\d?-\d$/)] });
   });
 
   it('finds a bug of Raft behind application servers', () => {
@@ -99,7 +101,7 @@ describe('a survivable plan', () => {
     runScenario(beforeRaft({ faults, survivable: true, until: '10ms' }), { seed: '1' }).result.struckFaults;
 
   it('keeps a majority in each copy', () => {
-    expect(applied([{ do: 'crash', target: 'db', at: '1ms' }])).toMatchObject([{ whom: ['db1-1', 'db2-1'] }]);
+    expect(applied([{ do: 'crash', target: 'db', at: '1ms' }])).toMatchObject([{ target: ['db1-1', 'db2-1'] }]);
   });
 
   it('allows a cut between parts, but not one that splits a copy into minorities', () => {

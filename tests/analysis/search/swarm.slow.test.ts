@@ -152,7 +152,10 @@ describe('the strategy uniform', () => {
     });
 
     it.each<[Partial<ScenarioInput>, string]>([
-      [{ faults: [{ do: 'crash', whom: ['n1', 'n5'], at: '1s' }] }, 'faults.0.whom.1: n5 does not exist in every seed'],
+      [
+        { faults: [{ do: 'crash', target: ['n1', 'n5'], at: '1s' }] },
+        'faults.0.target.1: n5 does not exist in every seed',
+      ],
       [{ nodeOptions: { n4: { preVote: true } } }, 'nodeOptions.n4: n4 does not exist in every seed'],
       [{ options: { voters: ['n1', 'n4'] } }, 'options.voters.1: n4 does not exist in every seed'],
       [{ nodes: 2 }, 'swarm.nodesMin: expected at most 2'],

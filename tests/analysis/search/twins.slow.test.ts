@@ -70,7 +70,7 @@ describe('fuzzing with twins', () => {
   it("counts the scenario's own twins towards the limit", () => {
     const scenario = { ...named('byzantine-generals/intro'), swarm: {} };
     const faults = ['1', '2', '3', '4'].flatMap((seed) => twins.plan(scenario, seed).added.faults!);
-    expect(new Set(faults.map((fault) => 'whom' in fault && fault.whom))).toEqual(new Set(['n4']));
+    expect(new Set(faults.map((fault) => 'target' in fault && fault.target))).toEqual(new Set(['n4']));
   });
 });
 

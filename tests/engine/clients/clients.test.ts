@@ -35,8 +35,8 @@ function assertWellFormed(history: readonly HistoryEvent[]): void {
 const rough: Partial<SimulationConfig> = {
   network: { latency: { uniform: [ms(1), ms(30)] }, loss: 0.1 },
   faults: [
-    { do: 'crash', whom: 'n1', at: ms(300), for: ms(300), times: 2, every: ms(800) },
-    { do: 'pause', whom: { random: 1 }, at: ms(200), for: ms(250), times: 3, every: ms(400) },
+    { do: 'crash', target: 'n1', at: ms(300), for: ms(300), times: 2, every: ms(800) },
+    { do: 'pause', target: { random: 1 }, at: ms(200), for: ms(250), times: 3, every: ms(400) },
   ],
 };
 
@@ -361,6 +361,6 @@ describe('faults affect clients', () => {
         faults,
       }).history.filter(({ type }) => type === 'info').length;
     expect(infos([])).toBe(0);
-    expect(infos([{ do: 'crash', whom: ['n1', 'n2'], at: ms(300) }])).toBeGreaterThan(2);
+    expect(infos([{ do: 'crash', target: ['n1', 'n2'], at: ms(300) }])).toBeGreaterThan(2);
   });
 });

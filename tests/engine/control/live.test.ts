@@ -16,7 +16,7 @@ const busy: SimulationConfig = {
   clients,
   network: { latency: { uniform: [ms(1), ms(30)] }, duplicate: 0.05 },
   disk: { syncLatency: { constant: ms(2) } },
-  faults: [{ do: 'crash', whom: 'n2', at: ms(100), for: ms(100) }],
+  faults: [{ do: 'crash', target: 'n2', at: ms(100), for: ms(100) }],
   continueAfterViolation: true,
 };
 
@@ -66,7 +66,7 @@ describe('a run that is stepped by its caller', () => {
   it('rewinds to before a timed intervention, even if there is no event in between', () => {
     const simulation = live(calm);
     simulation.goTo({ time: ms(3) });
-    simulation.intervene({ do: 'crash', whom: 'n2' });
+    simulation.intervene({ do: 'crash', target: 'n2' });
     simulation.goTo({ time: ms(2) });
     expect([simulation.now, simulation.node('n2')?.up]).toEqual([ms(2), true]);
     simulation.goTo({ time: ms(3) });
@@ -95,16 +95,6 @@ describe('a run that is stepped by its caller', () => {
     expect(() => new Simulation({ ...calm, live: true, observer: () => undefined })).toThrow(
       'a live run cannot have an observer',
     );
-  });
-
-  it('reseeds alike with both names of the recovery seed', () => {
-    const network = { latency: { uniform: [1_000, 9_000] } };
-    const [peace, recovery, other] = ['peace', 'recovery', 'other'].map(
-      (seed) =>
-        new Simulation({ ...calm, network, interventions: [{ do: 'reseed', seed, afterEvent: 1 }] }).run().digest,
-    );
-    expect(recovery).toBe(peace);
-    expect(other).not.toBe(peace);
   });
 
   it.each([
@@ -206,7 +196,7 @@ describe('interventions', () => {
       ['pause', 'n1 is paused'],
       ['crash', 'n1 is not running'],
     ] as const)('but not after a %s', (fault, message) => {
-      const simulation = at12({ do: fault, whom: 'n1' });
+      const simulation = at12({ do: fault, target: 'n1' });
       expect(() => simulation.intervene({ do: 'timeout', node: 'n1' })).toThrow(message);
     });
   });
@@ -219,12 +209,12 @@ describe('interventions', () => {
     ],
     [{ do: 'lose', message: 'Ping' }, 'invalid message name "Ping"'],
     [{ do: 'delay', message: 'n1>n2 Ping#1', until: ms(3) }, 'no earlier than 12 ms'],
-    [{ do: 'crash', whom: 'n9' }, 'unknown node or client "n9"'],
-    [{ do: 'crash', whom: 'leader' }, 'crash: the selector matches no node'],
+    [{ do: 'crash', target: 'n9' }, 'unknown node or client "n9"'],
+    [{ do: 'crash', target: 'leader' }, 'crash: the selector matches no node'],
     [{ do: 'request', client: 'c5', request: 'count' }, '"c5"'],
     [{ do: 'request', client: 'c1', request: 'write' }, 'the protocol has no handler for the request "write"'],
-    [{ do: 'upgrade', whom: 'n1', version: 'next' }, 'unknown version "next"'],
-    [{ do: 'disk', whom: 'n1', how: 'full' }, 'does not simulate disks'],
+    [{ do: 'upgrade', target: 'n1', version: 'next' }, 'unknown version "next"'],
+    [{ do: 'disk', target: 'n1', how: 'full' }, 'does not simulate disks'],
   ])('%o is rejected and changes nothing', (action, message) => {
     const simulation = at12();
     const { digest } = simulation;
@@ -236,9 +226,9 @@ describe('interventions', () => {
   it('are rejected after the run has ended', () => {
     const simulation = live(calm);
     simulation.run();
-    expect(() => simulation.intervene({ do: 'crash', whom: 'n1' })).toThrow('the run has ended');
+    expect(() => simulation.intervene({ do: 'crash', target: 'n1' })).toThrow('the run has ended');
     simulation.goTo({ time: ms(50) });
-    simulation.intervene({ do: 'crash', whom: 'n1' });
+    simulation.intervene({ do: 'crash', target: 'n1' });
     expect(simulation.run().trace!.length).toBeLessThan(at12().run().trace!.length);
   });
 });
@@ -251,12 +241,12 @@ describe('recorded interventions', () => {
     const node = `n${1 + (choice % 4)}`;
     const timers = simulation.pendingEvents().filter(({ kind, obstacle }) => kind === 'timer' && obstacle === null);
     const actions: readonly HandAction[] = [
-      { do: 'crash', whom: node, for: ms(40) },
-      { do: 'pause', whom: node, for: ms(30) },
+      { do: 'crash', target: node, for: ms(40) },
+      { do: 'pause', target: node, for: ms(30) },
       { do: 'partition', shape: { halves: true }, for: ms(50) },
       { do: 'link', from: node, rule: { hold: true }, for: ms(20) },
-      { do: 'clock', whom: node, driftPpm: 50_000, jump: ms(5) },
-      { do: 'disk', whom: node, how: 'slow' },
+      { do: 'clock', target: node, driftPpm: 50_000, jump: ms(5) },
+      { do: 'disk', target: node, how: 'slow' },
       { do: 'request', client: 'c3', request: 'write', args: { key: 'x', value: choice } },
       { do: 'reseed', seed: String(choice) },
       ...timers.map(({ at }) => ({ do: 'timeout', node: at! }) as const).slice(0, 1),

@@ -64,11 +64,11 @@ describe('manual clocks', () => {
 
   it('defer the timers of a paused node', () => {
     const simulation = withManualClocks();
-    simulation.intervene({ do: 'pause', whom: 'n1' });
+    simulation.intervene({ do: 'pause', target: 'n1' });
     simulation.intervene({ do: 'tick', node: 'n1', by: ms(25) });
     simulation.intervene({ do: 'tick', node: 'n1', by: ms(25) });
     expect(fired(simulation)).toEqual([]);
-    simulation.intervene({ do: 'resume', whom: 'n1' });
+    simulation.intervene({ do: 'resume', target: 'n1' });
     expect(fired(simulation)).toEqual([['n1', ms(50), ms(50)]]);
   });
 
@@ -87,7 +87,7 @@ describe('manual clocks', () => {
     expect(() => withManualClocks().intervene({ ...tick, by: -1 })).toThrow(
       'expected a whole number of microseconds ≥ 0, got -1',
     );
-    expect(() => withManualClocks().intervene({ do: 'clock', whom: 'n1', driftPpm: 10 })).toThrow(
+    expect(() => withManualClocks().intervene({ do: 'clock', target: 'n1', driftPpm: 10 })).toThrow(
       'cannot set a clock drift',
     );
   });

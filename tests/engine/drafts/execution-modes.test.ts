@@ -148,7 +148,10 @@ const RUNS = 150;
 describe('the two execution modes', () => {
   it.each([
     ['without disks', {}],
-    ['with disks', { disk: { syncLatency: { constant: ms(2) } }, faults: [{ do: 'restart', whom: 'n1', at: ms(4) }] }],
+    [
+      'with disks',
+      { disk: { syncLatency: { constant: ms(2) } }, faults: [{ do: 'restart', target: 'n1', at: ms(4) }] },
+    ],
   ] as [string, Partial<SimulationConfig>][])('have the same effect on any state, %s', async (_, more) => {
     await fc.assert(
       fc.property(fc.array(fc.array(op, { maxLength: 6 }), { maxLength: 6 }), (turns) => {

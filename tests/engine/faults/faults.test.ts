@@ -29,10 +29,10 @@ function faultEvents(faults: readonly Fault[], config: Partial<SimulationConfig>
   return eventsOf(result, 'fault').map(({ time, name, why }) => `${time / 1_000} ${name} ${why}`);
 }
 
-const crash = (whom: Fault extends { whom: infer W } ? W : never, rest: Partial<Fault> = {}): Fault =>
-  ({ do: 'crash', whom, at: ms(15), ...rest }) as Fault;
+const crash = (target: Fault extends { target: infer W } ? W : never, rest: Partial<Fault> = {}): Fault =>
+  ({ do: 'crash', target, at: ms(15), ...rest }) as Fault;
 const upon = (when: NonNullable<Fault['when']>, rest: Partial<Fault> = {}): Fault =>
-  ({ do: 'crash', whom: 'n3', when, ...rest }) as Fault;
+  ({ do: 'crash', target: 'n3', when, ...rest }) as Fault;
 
 describe('times', () => {
   it('at, after and for set the start and the duration', () => {
@@ -54,8 +54,8 @@ describe('times', () => {
   });
 
   it('each injection makes its own random choices', () => {
-    const whom = { random: 1 } as never;
-    const seen = new Set(faultEvents([crash(whom, { for: ms(1), times: 8, every: ms(10) })], { nodes: 5 }));
+    const target = { random: 1 } as never;
+    const seen = new Set(faultEvents([crash(target, { for: ms(1), times: 8, every: ms(10) })], { nodes: 5 }));
     expect(
       new Set([...seen].filter((line) => line.includes('begin')).map((line) => line.split(' ').at(-1))).size,
     ).toBeGreaterThan(2);
@@ -114,10 +114,10 @@ describe('triggers', () => {
   });
 
   it('can target the subject or the peer of the event', () => {
-    expect(faultEvents([{ do: 'crash', whom: 'subject', when: { delivered: 'Pong', peer: 'n3' } }])).toEqual([
+    expect(faultEvents([{ do: 'crash', target: 'subject', when: { delivered: 'Pong', peer: 'n3' } }])).toEqual([
       '12 begin crash n1',
     ]);
-    expect(faultEvents([{ do: 'crash', whom: 'peer', when: { delivered: 'Pong', peer: 'n3' } }])).toEqual([
+    expect(faultEvents([{ do: 'crash', target: 'peer', when: { delivered: 'Pong', peer: 'n3' } }])).toEqual([
       '12 begin crash n3',
     ]);
     // A timed fault has no triggering event, and so no subject.
@@ -127,7 +127,7 @@ describe('triggers', () => {
   it('are injected after the triggering step has sent its messages', () => {
     const result = runQuiet({
       protocol: rounds,
-      faults: [{ do: 'crash', whom: 'n1', when: { sent: 'Ping' } }],
+      faults: [{ do: 'crash', target: 'n1', when: { sent: 'Ping' } }],
       until: ms(50),
     });
     // The step ends first, so both messages are in flight when the node crashes.
@@ -136,9 +136,9 @@ describe('triggers', () => {
   });
 });
 
-describe('whom', () => {
+describe('target', () => {
   const zones = { east: ['n1', 'n2'], west: ['n3', 'n4'] };
-  const whom = (selector: unknown, more: readonly Fault[] = []) =>
+  const target = (selector: unknown, more: readonly Fault[] = []) =>
     faultEvents([...more, crash(selector as never)], { nodes: 5, zones }).filter((line) => line.startsWith('15'));
 
   it.each([
@@ -153,19 +153,19 @@ describe('whom', () => {
     ['random nodes from a zone', { random: 2, of: { zone: 'west' } }, 'n3 n4'],
     ['more random nodes than exist', { random: 9, of: 'east' }, 'n1 n2'],
   ])('%s', (_, selector, expected) => {
-    expect(whom(selector)).toEqual([`15 begin crash ${expected}`]);
+    expect(target(selector)).toEqual([`15 begin crash ${expected}`]);
   });
 
   it('random and role selectors match only running nodes', () => {
     const down = crash(['n1', 'n2', 'n3'] as never, { at: ms(5) });
-    expect(whom({ random: 2 }, [down])).toEqual(['15 begin crash n4 n5']);
-    expect(whom('leader', [down])).toEqual(['15 skipped crash: nobody there to strike']);
+    expect(target({ random: 2 }, [down])).toEqual(['15 begin crash n4 n5']);
+    expect(target('leader', [down])).toEqual(['15 skipped crash: nobody there to strike']);
   });
 
   it('rejects unknown names', () => {
-    expect(() => whom('n6')).toThrow(/unknown node or client "n6"/);
-    expect(() => whom({ zone: 'north' })).toThrow(/unknown zone "north"/);
-    expect(() => faultEvents([{ do: 'upgrade', whom: 'n1', version: 'three', at: 0 }])).toThrow(
+    expect(() => target('n6')).toThrow(/unknown node or client "n6"/);
+    expect(() => target({ zone: 'north' })).toThrow(/unknown zone "north"/);
+    expect(() => faultEvents([{ do: 'upgrade', target: 'n1', version: 'three', at: 0 }])).toThrow(
       /unknown version "three"/,
     );
   });
@@ -176,7 +176,7 @@ describe('invalid plans', () => {
     ['a negative time', { do: 'heal', at: -1 }],
     ['a fractional time', { do: 'heal', at: 1.5 }],
     ['a time of NaN', { do: 'heal', at: NaN }],
-    ['a negative duration', { do: 'crash', whom: 'n1', at: 5, for: -2 }],
+    ['a negative duration', { do: 'crash', target: 'n1', at: 5, for: -2 }],
     ['times without every', { do: 'heal', at: 0, times: 3 }],
     ['zero times', { do: 'heal', at: 0, times: 0, every: 1 }],
     ['an empty trigger', { do: 'heal', when: { nth: 2 } }],
@@ -199,20 +199,20 @@ describe('every fault has an effect', () => {
   const digestOf = (faults: readonly Fault[]): string => new Simulation(config(faults)).run().digest;
 
   it.each([
-    ['crash', { do: 'crash', whom: 'n2', at: ms(5) }],
-    ['wiped', { do: 'crash', whom: 'n1', disk: 'wiped', at: ms(60), for: ms(1) }],
-    ['restart', { do: 'restart', whom: 'n1', at: ms(12) }],
-    ['pause', { do: 'pause', whom: 'n2', at: ms(5), for: ms(60) }],
-    ['slow', { do: 'slow', whom: 'n2', at: 0, processing: { constant: ms(20) } }],
-    ['stop', { do: 'stop', whom: 'n3', at: ms(5) }],
+    ['crash', { do: 'crash', target: 'n2', at: ms(5) }],
+    ['wiped', { do: 'crash', target: 'n1', disk: 'wiped', at: ms(60), for: ms(1) }],
+    ['restart', { do: 'restart', target: 'n1', at: ms(12) }],
+    ['pause', { do: 'pause', target: 'n2', at: ms(5), for: ms(60) }],
+    ['slow', { do: 'slow', target: 'n2', at: 0, processing: { constant: ms(20) } }],
+    ['stop', { do: 'stop', target: 'n3', at: ms(5) }],
     ['partition', { do: 'partition', shape: { isolate: 'n3' }, at: ms(5), for: ms(100) }],
     ['link', { do: 'link', from: 'n1', to: 'n2', at: ms(5), rule: { loss: 1 } }],
-    ['clock drift', { do: 'clock', whom: 'n2', at: ms(5), driftPpm: 100_000 }],
-    ['clock jump', { do: 'clock', whom: 'n2', at: 0, jump: ms(100) }],
-    ['upgrade', { do: 'upgrade', whom: 'n2', at: ms(30), options: { everyMs: 15 } }],
+    ['clock drift', { do: 'clock', target: 'n2', at: ms(5), driftPpm: 100_000 }],
+    ['clock jump', { do: 'clock', target: 'n2', at: 0, jump: ms(100) }],
+    ['upgrade', { do: 'upgrade', target: 'n2', at: ms(30), options: { everyMs: 15 } }],
   ] as [string, Fault][])('%s changes the run', (name, fault) => {
     // The protocol reads the wall clock only on start.
-    const more: Fault[] = name === 'clock jump' ? [{ do: 'restart', whom: 'n2', at: ms(5) }] : [];
+    const more: Fault[] = name === 'clock jump' ? [{ do: 'restart', target: 'n2', at: ms(5) }] : [];
     const without = new Simulation(config(more)).run();
     const result = new Simulation(config([...more, fault])).run();
     const seen = (run: typeof result): unknown =>

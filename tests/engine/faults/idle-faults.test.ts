@@ -22,11 +22,11 @@ const rounds = probe({
 const run = (...faults: Fault[]) => runQuiet({ protocol: rounds, until: ms(55), faults });
 const idle = (...faults: Fault[]): Omit<IdleFault, 'fault'>[] =>
   run(...faults).idleFaults.map(({ fault: _, ...rest }) => rest);
-const upon = (when: NonNullable<Fault['when']>): Fault => ({ do: 'pause', whom: 'n3', for: ms(1), when });
+const upon = (when: NonNullable<Fault['when']>): Fault => ({ do: 'pause', target: 'n3', for: ms(1), when });
 
 describe('a fault that is never injected', () => {
   it('is reported, along with the roles that do exist, if it selects a role that no node has', () => {
-    expect(idle({ do: 'pause', whom: 'leader', at: ms(1) }, { do: 'pause', whom: 'leeder', at: ms(2) })).toEqual([
+    expect(idle({ do: 'pause', target: 'leader', at: ms(1) }, { do: 'pause', target: 'leeder', at: ms(2) })).toEqual([
       { number: 1, came: null, stage: 'nobody', missing: ['leeder'], roles: ['leader', 'follower'] },
     ]);
   });
@@ -44,7 +44,7 @@ describe('a fault that is never injected', () => {
   it('is reported if the run ended during its delay, or if it matched no node', () => {
     const late: Fault = { ...upon({ mark: 'round' }), after: ms(99) };
     const late2: Fault = { ...late, times: 3 };
-    const atNobody: Fault = { do: 'pause', whom: [], for: ms(1), when: { mark: 'round' } };
+    const atNobody: Fault = { do: 'pause', target: [], for: ms(1), when: { mark: 'round' } };
     expect(idle(late, late2, atNobody, { ...late, after: ms(9) })).toMatchObject([
       { number: 0, stage: 'ahead' },
       { number: 1, stage: 'ahead' },
@@ -58,15 +58,15 @@ describe('a fault that is never injected', () => {
     expect(idle(fault)).toMatchObject([{ missing: ['leeder'] }]),
   );
   it('is not reported if the run ended before its time, or if it was injected once', () => {
-    expect(idle({ do: 'crash', whom: 'n1', at: ms(99) })).toEqual([]);
-    expect(idle({ do: 'crash', whom: 'leader', at: ms(1), times: 2, every: ms(5) })).toEqual([]);
+    expect(idle({ do: 'crash', target: 'n1', at: ms(99) })).toEqual([]);
+    expect(idle({ do: 'crash', target: 'leader', at: ms(1), times: 2, every: ms(5) })).toEqual([]);
   });
 });
 
 it('injections are counted per fault, excluding those skipped for survivability', () => {
-  const often: Fault = { do: 'crash', whom: 'n2', at: ms(1), times: 2, every: ms(5), for: ms(2) };
-  const late: Fault = { do: 'crash', whom: 'n1', at: ms(99) };
-  const many: Fault = { do: 'crash', whom: ['n1', 'n2'], at: ms(20), for: ms(2) };
+  const often: Fault = { do: 'crash', target: 'n2', at: ms(1), times: 2, every: ms(5), for: ms(2) };
+  const late: Fault = { do: 'crash', target: 'n1', at: ms(99) };
+  const many: Fault = { do: 'crash', target: ['n1', 'n2'], at: ms(20), for: ms(2) };
   const { strikes } = runQuiet({ protocol: rounds, until: ms(55), faults: [often, late, many], survivable: true });
   expect([run(often, late, many).strikes, strikes]).toEqual([
     [2, 0, 1],

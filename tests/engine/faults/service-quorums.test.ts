@@ -22,8 +22,8 @@ it('a predicate takes the place of the numbers, for requests and for elections',
 it('a run records the losses of a quorum that is a predicate', () => {
   const faultModel: FaultModel = { isQuorum: (running, { members }) => running.includes(members[0]!) };
   const faults = [
-    { do: 'crash', whom: ['n2', 'n3'], at: ms(10), for: ms(10) },
-    { do: 'crash', whom: 'n1', at: ms(30), for: ms(10) },
+    { do: 'crash', target: ['n2', 'n3'], at: ms(10), for: ms(10) },
+    { do: 'crash', target: 'n1', at: ms(30), for: ms(10) },
   ] as const;
   const config = { protocol: { ...abd, faultModel }, nodes: 3, seed: '1', until: ms(50), faults, recordsQuorum: true };
   expect(new Simulation(config).run().quorum?.losses).toEqual([{ from: ms(30), to: ms(40), down: ['n1'] }]);

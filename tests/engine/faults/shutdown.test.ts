@@ -12,36 +12,36 @@ function lifecycle(...faults: Fault[]): string[] {
 
 describe('a shutdown of handlers', () => {
   it('ends the node at once, and starts it again when the fault ends', () => {
-    expect(lifecycle({ do: 'shutdown', whom: 'n1', at: ms(10), for: ms(5) })).toEqual([
+    expect(lifecycle({ do: 'shutdown', target: 'n1', at: ms(10), for: ms(5) })).toEqual([
       '10 n1 halt: terminated by SIGTERM',
       '15 n1 start: restart',
     ]);
   });
 
   it('waits for a paused node, but only for the grace period, and starts it after the pause', () => {
-    const pause: Fault = { do: 'pause', whom: 'n1', at: ms(5), for: ms(20) };
-    expect(lifecycle(pause, { do: 'shutdown', whom: 'n1', at: ms(10), options: {} })).toEqual([
+    const pause: Fault = { do: 'pause', target: 'n1', at: ms(5), for: ms(20) };
+    expect(lifecycle(pause, { do: 'shutdown', target: 'n1', at: ms(10), options: {} })).toEqual([
       '25 n1 halt: terminated by SIGTERM',
       '25 n1 start: upgrade',
     ]);
-    expect(lifecycle(pause, { do: 'shutdown', whom: 'n1', at: ms(10), grace: ms(5) })).toEqual([
+    expect(lifecycle(pause, { do: 'shutdown', target: 'n1', at: ms(10), grace: ms(5) })).toEqual([
       '15 n1 crash: SIGKILL after the grace period',
       '25 n1 start: restart',
     ]);
   });
 
   it('does not start a node that another fault keeps down', () => {
-    const pause: Fault = { do: 'pause', whom: 'n1', at: ms(5), for: ms(30) };
-    const crash: Fault = { do: 'crash', whom: 'n1', at: ms(20), for: ms(50) };
+    const pause: Fault = { do: 'pause', target: 'n1', at: ms(5), for: ms(30) };
+    const crash: Fault = { do: 'crash', target: 'n1', at: ms(20), for: ms(50) };
     const expected = ['20 n1 crash: undefined', '70 n1 start: restart'];
-    expect(lifecycle(pause, crash, { do: 'shutdown', whom: 'n1', at: ms(10) })).toEqual(expected);
-    expect(lifecycle(crash, { do: 'shutdown', whom: 'n1', at: ms(30) })).toEqual(expected);
+    expect(lifecycle(pause, crash, { do: 'shutdown', target: 'n1', at: ms(10) })).toEqual(expected);
+    expect(lifecycle(crash, { do: 'shutdown', target: 'n1', at: ms(30) })).toEqual(expected);
   });
 
   it('gives the same run after a rewind', () => {
     const faults: Fault[] = [
-      { do: 'pause', whom: 'n2', at: ms(5), for: ms(30) },
-      { do: 'shutdown', whom: 'all', at: ms(10), rolling: ms(5) },
+      { do: 'pause', target: 'n2', at: ms(5), for: ms(30) },
+      { do: 'shutdown', target: 'all', at: ms(10), rolling: ms(5) },
     ];
     const live = new Simulation({ protocol, nodes: 3, seed: '1', until: ms(100), faults, live: true });
     const { digest } = live.run();
@@ -52,11 +52,11 @@ describe('a shutdown of handlers', () => {
 
 describe('a rolling fault', () => {
   it('reaches each node after it has ended at the previous one, and is recorded as one fault for each', () => {
-    const faults: Fault[] = [{ do: 'crash', whom: 'all', at: ms(10), for: ms(5), rolling: ms(2) }];
+    const faults: Fault[] = [{ do: 'crash', target: 'all', at: ms(10), for: ms(5), rolling: ms(2) }];
     expect(runQuiet({ protocol, until: ms(100), faults }).struckFaults).toEqual([
-      { do: 'crash', whom: 'n1', at: ms(10), for: ms(5) },
-      { do: 'crash', whom: 'n2', at: ms(17), for: ms(5) },
-      { do: 'crash', whom: 'n3', at: ms(24), for: ms(5) },
+      { do: 'crash', target: 'n1', at: ms(10), for: ms(5) },
+      { do: 'crash', target: 'n2', at: ms(17), for: ms(5) },
+      { do: 'crash', target: 'n3', at: ms(24), for: ms(5) },
     ]);
   });
 

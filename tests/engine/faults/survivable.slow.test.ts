@@ -60,8 +60,8 @@ function faultEvents(faults: readonly Fault[], nodes = 5, config: Partial<Simula
   return eventsOf(result, 'fault').map(({ name, why }) => `${name} ${why}`);
 }
 
-const crash = (whom: string | string[], at: number, rest: object = {}): Fault =>
-  ({ do: 'crash', whom, at: ms(at), ...rest }) as Fault;
+const crash = (target: string | string[], at: number, rest: object = {}): Fault =>
+  ({ do: 'crash', target, at: ms(at), ...rest }) as Fault;
 
 describe('a survivable plan', () => {
   it('skips faults that would leave no majority, and records them as skipped', () => {
@@ -87,8 +87,8 @@ describe('a survivable plan', () => {
   it('counts nodes that are partitioned, paused or out of disk space', () => {
     const others: Fault[] = [
       { do: 'partition', shape: { isolate: 'n1' }, at: ms(5) },
-      { do: 'pause', whom: 'n1', at: ms(5) },
-      { do: 'disk', how: 'full', whom: 'n1', at: ms(5) },
+      { do: 'pause', target: 'n1', at: ms(5) },
+      { do: 'disk', how: 'full', target: 'n1', at: ms(5) },
       { do: 'link', from: 'n1', rule: {}, at: ms(5) },
     ];
     const allowed = others.map(
@@ -106,7 +106,11 @@ describe('a survivable plan', () => {
   });
 
   it('considers a partition together with the nodes that are down', () => {
-    const isolate = (whom: string, at: number): Fault => ({ do: 'partition', shape: { isolate: whom }, at: ms(at) });
+    const isolate = (target: string, at: number): Fault => ({
+      do: 'partition',
+      shape: { isolate: target },
+      at: ms(at),
+    });
     expect(faultEvents([crash('n1', 5), isolate('n2', 6)], 3).at(-1)).toMatch(/^skipped/);
     expect(
       faultEvents([crash('n1', 5), isolate('n2', 6), isolate('n3', 7)], 5).map((line) => line.split(' ')[0]),
@@ -125,14 +129,14 @@ describe('a survivable plan', () => {
   });
 
   it('does not count a slow node as impaired, even while it is busy', () => {
-    const slow: Fault = { do: 'slow', whom: 'n1', processing: { constant: ms(100) }, at: ms(1) };
+    const slow: Fault = { do: 'slow', target: 'n1', processing: { constant: ms(100) }, at: ms(1) };
     expect(faultEvents([slow, crash('n2', 20), crash('n1', 21)], 3).at(-1)).toMatch(/^skipped crash n1/);
   });
 
   it('without durable state, counts a crash as data loss until the node has recovered', () => {
-    const restart: Fault = { do: 'restart', whom: 'n2', at: ms(30) };
+    const restart: Fault = { do: 'restart', target: 'n2', at: ms(30) };
     const first = crash('n1', 10, { for: ms(1) });
-    const upgrade: Fault = { do: 'upgrade', whom: 'n2', at: ms(30) };
+    const upgrade: Fault = { do: 'upgrade', target: 'n2', at: ms(30) };
     for (const second of [crash('n2', 30), restart, upgrade]) {
       expect(faultEvents([first, second], 3, { protocol: diskless }).at(-1)).toMatch(/^skipped/);
       expect(faultEvents([first, { ...second, at: ms(60) }], 3, { protocol: diskless }).at(-1)).toMatch(/^begin/);
@@ -144,7 +148,7 @@ describe('a survivable plan', () => {
   it('counts a restarted node that stores only a part of its state until it has recovered', () => {
     const protocol = { ...diskless, durable: () => ({ starts: 0 }) };
     const first = crash('n1', 10, { for: ms(1) });
-    for (const second of [crash('n2', 30), { do: 'upgrade', whom: 'n2', at: ms(30) } as const]) {
+    for (const second of [crash('n2', 30), { do: 'upgrade', target: 'n2', at: ms(30) } as const]) {
       expect(faultEvents([first, second], 3, { protocol }).at(-1)).toMatch(/^skipped/);
       expect(faultEvents([first, { ...second, at: ms(60) }], 3, { protocol }).at(-1)).toMatch(/^begin/);
     }
@@ -180,17 +184,17 @@ describe('a survivable plan', () => {
       const action = fc.oneof(
         fc.record({
           do: fc.constant('crash' as const),
-          whom: some(nodes),
+          target: some(nodes),
           disk: fc.constantFrom('kept' as const, 'wiped' as const),
         }),
-        fc.record({ do: fc.constant('pause' as const), whom: some(nodes) }),
-        fc.record({ do: fc.constant('stop' as const), whom: name(nodes) }),
-        fc.record({ do: fc.constant('restart' as const), whom: some(nodes) }),
+        fc.record({ do: fc.constant('pause' as const), target: some(nodes) }),
+        fc.record({ do: fc.constant('stop' as const), target: name(nodes) }),
+        fc.record({ do: fc.constant('restart' as const), target: some(nodes) }),
         fc.record({ do: fc.constant('partition' as const), shape: shape(nodes) }),
         fc.record({ do: fc.constant('heal' as const) }),
         fc.record({
           do: fc.constant('disk' as const),
-          whom: some(nodes),
+          target: some(nodes),
           how: fc.constantFrom('full' as const, 'corrupt' as const, 'unreadable' as const),
         }),
       );

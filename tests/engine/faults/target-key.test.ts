@@ -6,10 +6,10 @@ const config: SimulationConfig = { protocol: gossip, nodes: 3, seed: '1', until:
 const run = (more: Partial<SimulationConfig>) => new Simulation({ ...config, ...more }).run();
 
 describe("the engine accepts a fault's target", () => {
-  it('in a plan, and reports it as whom', () => {
+  it('in a plan, also under its earlier key', () => {
     const result = run({ faults: [{ do: 'crash', target: { random: 1 }, at: ms(10) }] });
     expect(result.digest).toBe(run({ faults: [{ do: 'crash', whom: { random: 1 }, at: ms(10) }] }).digest);
-    expect(result.struckFaults).toStrictEqual([{ do: 'crash', whom: expect.stringMatching(/^n\d$/), at: ms(10) }]);
+    expect(result.struckFaults).toStrictEqual([{ do: 'crash', target: expect.stringMatching(/^n\d$/), at: ms(10) }]);
   });
 
   it('in a live run and in its stored interventions, where a request keeps its own target', () => {
@@ -17,7 +17,11 @@ describe("the engine accepts a fault's target", () => {
     live.goTo({ time: ms(10) });
     const crash = { do: 'crash', target: 'n2', afterTime: ms(10) } as const;
     const read = { do: 'request', client: 'c1', request: 'read', target: 'n1', afterTime: ms(20) } as const;
-    expect(live.intervene({ do: 'crash', target: 'n2' })).toStrictEqual({ do: 'crash', whom: 'n2', afterTime: ms(10) });
+    expect(live.intervene({ do: 'crash', whom: 'n2' } as never)).toStrictEqual({
+      do: 'crash',
+      target: 'n2',
+      afterTime: ms(10),
+    });
     expect(live.node('n2')?.up).toBe(false);
     expect(run({ interventions: [crash] }).digest).toBe(live.run().digest);
     expect(new Simulation({ ...config, interventions: [read] }).interventions).toStrictEqual([read]);

@@ -210,9 +210,9 @@ describe('the digest of a run', () => {
         network: { loss: 0.05, duplicate: 0.05, corrupt: 0.05, latency: { logNormal: { median: ms(5), sigma: 0.7 } } },
         disk: { syncLatency: { exponential: { mean: ms(1) } }, torn: 0.5 },
         faults: [
-          { do: 'crash', whom: { random: 2 }, at: ms(200), for: ms(100) },
+          { do: 'crash', target: { random: 2 }, at: ms(200), for: ms(100) },
           { do: 'partition', shape: { halves: true }, at: ms(350), for: ms(100) },
-          { do: 'clock', whom: 'n1', at: ms(100), driftPpm: 100_000, jump: -ms(300) },
+          { do: 'clock', target: 'n1', at: ms(100), driftPpm: 100_000, jump: -ms(300) },
         ],
       },
       'a4d9e30e85e9255b',

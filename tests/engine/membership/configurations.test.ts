@@ -78,7 +78,7 @@ describe('the voters in force', () => {
   it('are not dispensable beyond a minority', () => {
     const outages = { do: 'crash', target: { random: 1, of: 'dispensable' }, at: '2s', every: '1ms', times: 5 };
     const { result } = run(builtInRaft({ faults: [MOVE, outages] }));
-    expect(result.struckFaults.flatMap(({ whom = [] }) => whom).sort()).toEqual(['n1', 'n2', 'n3']);
+    expect(result.struckFaults.flatMap(({ target = [] }) => target).sort()).toEqual(['n1', 'n2', 'n3']);
   });
 
   it('are the nodes that clients ask', () => {

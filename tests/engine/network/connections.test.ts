@@ -113,7 +113,7 @@ describe('a connection', () => {
   });
 
   it('to a crashed node is reset at the other end, and reopens after the restart', () => {
-    const result = chat({ faults: [{ do: 'crash', whom: 'n2', at: 20_500, for: ms(20) }] });
+    const result = chat({ faults: [{ do: 'crash', target: 'n2', at: 20_500, for: ms(20) }] });
     expect(marks(result, 'reset')).toEqual([{ node: 'n1', time: 21_500, detail: 'n2' }]);
     expect(marks(result, 'open').map(({ node, time }) => [node, time])).toEqual([
       ['n1', 41_500],
@@ -124,7 +124,7 @@ describe('a connection', () => {
   });
 
   it('is not reported as reset to a node that crashed and restarted immediately', () => {
-    const result = chat({ faults: [{ do: 'restart', whom: 'n2', at: 20_500 }] });
+    const result = chat({ faults: [{ do: 'restart', target: 'n2', at: 20_500 }] });
     expect(marks(result, 'reset').map(({ node }) => node)).toEqual(['n1']);
     expect(marks(result, 'open').map(({ node }) => node)).toEqual(['n1', 'n2']);
   });
@@ -201,7 +201,7 @@ describe('a connection', () => {
 
   it('that reopens delivers no messages from a slow node until that node has handled the reset', () => {
     const faults: Fault[] = [
-      { do: 'slow', whom: 'n1', processing: { constant: ms(7) }, at: ms(5), for: ms(80) },
+      { do: 'slow', target: 'n1', processing: { constant: ms(7) }, at: ms(5), for: ms(80) },
       { do: 'partition', shape: { from: 'n2', to: 'n1' }, at: ms(30), for: ms(2) },
     ];
     const events = eventsOf(chat({ faults }), 'send', 'deliver', 'mark').filter(
@@ -238,7 +238,7 @@ describe('a connection', () => {
     // Syncs end at 21 ms, 41 ms and so on, and item n is sent at n ms. A connection reopens 1 ms after the fault ends.
     it.each<[string, Fault, number]>([
       ['a partition', { ...isolate, at: 25_500, for: ms(5) }, 32],
-      ['a restart of the receiver', { do: 'restart', whom: 'n2', at: 25_500 }, 27],
+      ['a restart of the receiver', { do: 'restart', target: 'n2', at: 25_500 }, 27],
       ['a refused first connection', { ...isolate, at: 0, for: 30_500 }, 32],
     ])('delivers only those that were sent after it reopened from %s', (_, fault, first) => {
       const result = chat({ protocol: saver, disk: { syncLatency: { constant: ms(20) } }, faults: [fault] });
@@ -259,9 +259,9 @@ describe('a connection', () => {
     const time = fc.nat(80).map((t) => t * 997);
     const fault: fc.Arbitrary<Fault> = fc.oneof(
       fc.record({ do: fc.constant('partition' as const), shape: fc.constant({ isolate: 'n1' }), at: time, for: time }),
-      fc.record({ do: fc.constant('crash' as const), whom: fc.constantFrom('n1', 'n2'), at: time, for: time }),
-      fc.record({ do: fc.constant('pause' as const), whom: fc.constantFrom('n1', 'n2'), at: time, for: time }),
-      fc.record({ do: fc.constant('restart' as const), whom: fc.constantFrom('n1', 'n2'), at: time }),
+      fc.record({ do: fc.constant('crash' as const), target: fc.constantFrom('n1', 'n2'), at: time, for: time }),
+      fc.record({ do: fc.constant('pause' as const), target: fc.constantFrom('n1', 'n2'), at: time, for: time }),
+      fc.record({ do: fc.constant('restart' as const), target: fc.constantFrom('n1', 'n2'), at: time }),
       fc.record({ do: fc.constant('link' as const), rule: fc.constant({ hold: true }), at: time, for: time }),
     );
     await fc.assert(
@@ -271,7 +271,7 @@ describe('a connection', () => {
         for (const at of ['n2', 'n3'])
           expectPrefixes(
             received(result, at, 'n1'),
-            faults.some((f) => 'whom' in f && f.whom === 'n1'),
+            faults.some((f) => 'target' in f && f.target === 'n1'),
           );
       }),
       { seed: 1, numRuns: 40 },

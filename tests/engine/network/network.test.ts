@@ -323,7 +323,7 @@ describe('a partition', () => {
   });
 
   it('is distinguished from a receiver that is down', () => {
-    const result = streamed(5, {}, { faults: [{ do: 'crash', whom: 'n2', at: 2_500 }] });
+    const result = streamed(5, {}, { faults: [{ do: 'crash', target: 'n2', at: 2_500 }] });
     expect(eventsOf(result, 'drop').map(({ why, place, time }) => [why, place, time])).toEqual([
       ['receiver is down', 'delivery', 3_000],
       ['receiver is down', 'delivery', 4_000],

@@ -185,7 +185,7 @@ describe('partitions in the trace', () => {
     const noLeader = probe({ role: () => ({ name: 'follower' }) });
     const result = runQuiet({
       protocol: noLeader,
-      faults: [cut({ isolate: 'leader' }), { do: 'crash', whom: 'leader', at: 5 }],
+      faults: [cut({ isolate: 'leader' }), { do: 'crash', target: 'leader', at: 5 }],
     });
     expect(eventsOf(result, 'fault').map(({ name, why }) => [name, why])).toEqual([
       ['skipped', 'crash: nobody there to strike'],

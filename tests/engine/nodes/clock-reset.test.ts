@@ -16,7 +16,7 @@ function readings(clocks: ClockConfig): { monotonic: number[]; wall: number[] } 
     },
     onTimer: { later: note },
   });
-  const faults = [{ do: 'crash', whom: 'n1', at: ms(200), for: ms(100) }] as const;
+  const faults = [{ do: 'crash', target: 'n1', at: ms(200), for: ms(100) }] as const;
   new Simulation({
     protocol,
     nodes: 1,

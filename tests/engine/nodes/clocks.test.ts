@@ -83,7 +83,7 @@ describe('clocks', () => {
   });
 
   it('jump: the wall clock moves, and timers are unaffected', () => {
-    const faults: Fault[] = [{ do: 'clock', whom: 'n1', at: ms(25), jump: -seconds(5) }];
+    const faults: Fault[] = [{ do: 'clock', target: 'n1', at: ms(25), jump: -seconds(5) }];
     const result = runQuiet({ protocol: looking, nodes: 1, faults, until: ms(45) });
     expect(marks(result, 'clock').map(({ time, detail }) => [time, detail.wall, detail.monotonic])).toEqual([
       [ms(10), ms(10), ms(10)],
@@ -95,9 +95,9 @@ describe('clocks', () => {
 
   it('temporary drift: clocks stay continuous and running timers are rescheduled', () => {
     // At 40 ms, the timer has 60 ms left. Running 25% fast until 80 ms uses up 50 ms, which leaves 10 ms.
-    const fast: Fault[] = [{ do: 'clock', whom: 'n1', at: ms(40), driftPpm: 250_000, for: ms(40) }];
+    const fast: Fault[] = [{ do: 'clock', target: 'n1', at: ms(40), driftPpm: 250_000, for: ms(40) }];
     expect(ticks(ms(100), { faults: fast }).slice(0, 2)).toEqual([ms(90), ms(190)]);
-    const slow: Fault[] = [{ do: 'clock', whom: 'n1', at: ms(40), driftPpm: -500_000, for: ms(30) }];
+    const slow: Fault[] = [{ do: 'clock', target: 'n1', at: ms(40), driftPpm: -500_000, for: ms(30) }];
     // At 40 ms, the timer has 60 ms left. Running at half speed until 70 ms uses up 15 ms, which leaves 45 ms.
     expect(ticks(ms(100), { faults: slow }).slice(0, 2)).toEqual([ms(115), ms(215)]);
     const clock = marks(runQuiet({ protocol: looking, nodes: 1, faults: slow, until: ms(200) }), 'clock');
@@ -109,8 +109,8 @@ describe('clocks', () => {
 
   it('overlapping drifts end independently and restore the original rate', () => {
     const faults: Fault[] = [
-      { do: 'clock', whom: 'n1', at: ms(10), driftPpm: 250_000, for: ms(40) },
-      { do: 'clock', whom: 'n1', at: ms(20), driftPpm: -500_000, for: ms(100) },
+      { do: 'clock', target: 'n1', at: ms(10), driftPpm: 250_000, for: ms(40) },
+      { do: 'clock', target: 'n1', at: ms(20), driftPpm: -500_000, for: ms(100) },
     ];
     const all = ticks(ms(10), { faults });
     const gaps = all.map((time, i) => time - (all[i - 1] ?? 0)).filter((_, i) => all[i]! > ms(150));

@@ -55,7 +55,7 @@ describe('a protocol with onDisk', () => {
       [ms(5), { n: 1 }],
       [ms(6), 'nothing new'],
     ]);
-    const faults: Fault[] = [{ do: 'restart', whom: 'n1', when: { sent: 'Early', node: 'n1' } }];
+    const faults: Fault[] = [{ do: 'restart', target: 'n1', when: { sent: 'Early', node: 'n1' } }];
     expect(
       marks(runQuiet({ protocol: driving, nodes: 2, faults }), 'synced').filter(({ node }) => node === 'n1')[0]!.time,
     ).toBe(ms(10));
@@ -75,7 +75,7 @@ describe('a protocol with onDisk', () => {
       protocol: careless,
       nodes: 1,
       disk: {},
-      faults: [{ do: 'crash', whom: 'n1', at: ms(50), for: ms(5) }],
+      faults: [{ do: 'crash', target: 'n1', at: ms(50), for: ms(5) }],
     });
     const survivors = (value: number) =>
       details(runQuiet({ ...config, choices: { overrides: new Map([['disk.survivors n1#1', value]]) } }), 'start');

@@ -139,7 +139,7 @@ describe('a run with disk.reorder', () => {
       protocol,
       nodes: 1,
       disk: { syncLatency: { constant: ms(9) }, reorder: 1 },
-      faults: [{ do: 'crash', whom: 'n1', at: ms(5), for: ms(5) }],
+      faults: [{ do: 'crash', target: 'n1', at: ms(5), for: ms(5) }],
       ...config,
     });
   const keeping = (data: number, pointer: number) => ({

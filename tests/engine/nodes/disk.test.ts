@@ -31,7 +31,7 @@ const logger = probe({
 
 const logged = (config: Partial<SimulationConfig> = {}) =>
   runQuiet({ protocol: logger, nodes: 2, until: ms(200), ...config });
-const restart = (at: number): Fault => ({ do: 'crash', whom: 'n1', at, for: ms(5) });
+const restart = (at: number): Fault => ({ do: 'crash', target: 'n1', at, for: ms(5) });
 const found = (result: ReturnType<typeof logged>) =>
   marks(result, 'start')
     .filter(({ node }) => node === 'n1')
@@ -90,7 +90,7 @@ describe('a sync', () => {
 
   it('takes longer while the disk is slow', () => {
     const faults: Fault[] = [
-      { do: 'disk', whom: 'n1', how: 'slow', syncLatency: { constant: ms(15) }, at: ms(9), for: ms(10) },
+      { do: 'disk', target: 'n1', how: 'slow', syncLatency: { constant: ms(15) }, at: ms(9), for: ms(10) },
     ];
     const times = eventsOf(logged({ faults, disk: { syncLatency: { constant: ms(1) } } }), 'sync').map(
       ({ time }) => time,
@@ -147,8 +147,8 @@ describe('a crash', () => {
       nodes: 2,
       disk: { syncLatency: { constant: ms(9) } },
       faults: [
-        { do: 'crash', whom: 'n1', at: ms(25) },
-        { do: 'restart', whom: 'n2', at: ms(30) },
+        { do: 'crash', target: 'n1', at: ms(25) },
+        { do: 'restart', target: 'n2', at: ms(30) },
       ],
       choices: { overrides: new Map([['disk.survivors n1#1', 0]]) },
     });
@@ -251,7 +251,7 @@ describe('a lying disk', () => {
 
 describe('damage', () => {
   const spoiled = (how: 'corrupt' | 'misdirected' | 'unreadable', noticed: boolean, seed: string) => {
-    const faults: Fault[] = [{ do: 'disk', whom: 'n1', how, noticed, at: ms(80) }, restart(ms(85))];
+    const faults: Fault[] = [{ do: 'disk', target: 'n1', how, noticed, at: ms(80) }, restart(ms(85))];
     const result = logged({ faults, seed });
     return {
       ...(found(result) as { damage: { field: string; index?: number; kind: string }[]; log: number[]; term: number }),
@@ -291,7 +291,11 @@ describe('damage', () => {
   });
 
   it('is reported again at the next start unless it was overwritten', () => {
-    const faults: Fault[] = [{ do: 'disk', whom: 'n1', how: 'corrupt', at: ms(80) }, restart(ms(85)), restart(ms(95))];
+    const faults: Fault[] = [
+      { do: 'disk', target: 'n1', how: 'corrupt', at: ms(80) },
+      restart(ms(85)),
+      restart(ms(95)),
+    ];
     const damage = marks(logged({ faults }), 'start')
       .filter(({ node }) => node === 'n1')
       .map(({ detail }) => detail.damage.length);
@@ -300,7 +304,7 @@ describe('damage', () => {
 
   it('persists while other locations are written', () => {
     // Damage an early element while the log is still growing.
-    const faults: Fault[] = [{ do: 'disk', whom: 'n1', how: 'corrupt', at: 21_500 }, restart(ms(85))];
+    const faults: Fault[] = [{ do: 'disk', target: 'n1', how: 'corrupt', at: 21_500 }, restart(ms(85))];
     const choices = {
       overrides: new Map([
         ['disk.field n1#1', 0],
@@ -315,7 +319,7 @@ describe('damage', () => {
 
   it('disappears and is not reported once it is overwritten', () => {
     const script = [{ at: ms(82), client: 'c1', request: 'write', args: { value: 9 }, target: 'n1' }];
-    const faults: Fault[] = [{ do: 'disk', whom: 'n1', how: 'corrupt', at: ms(80) }, restart(ms(90))];
+    const faults: Fault[] = [{ do: 'disk', target: 'n1', how: 'corrupt', at: ms(80) }, restart(ms(90))];
     const choices = { overrides: new Map([['disk.field n1#1', 0.9]]) };
     expect(found(logged({ faults, choices }))).toMatchObject({ damage: [{ field: 'term', kind: 'corrupt' }] });
     expect(found(logged({ faults, choices, script }))).toMatchObject({ damage: [], term: 9 });
@@ -323,13 +327,13 @@ describe('damage', () => {
 
   it('does not affect the memory of the running node', () => {
     const script = [{ at: ms(100), client: 'c1', request: 'read', target: 'n1' }];
-    const faults: Fault[] = [{ do: 'disk', whom: 'n1', how: 'corrupt', at: ms(80), times: 5, every: ms(1) }];
+    const faults: Fault[] = [{ do: 'disk', target: 'n1', how: 'corrupt', at: ms(80), times: 5, every: ms(1) }];
     expect(logged({ faults, script }).history.at(-1)).toMatchObject({ type: 'ok', value: 0 });
   });
 });
 
 describe('a full disk', () => {
-  const full: Fault = { do: 'disk', whom: 'n1', how: 'full', at: ms(21), for: ms(20) };
+  const full: Fault = { do: 'disk', target: 'n1', how: 'full', at: ms(21), for: ms(20) };
 
   it('halts a node that relies on automatic syncs', () => {
     const result = logged({ faults: [full], disk: { syncLatency: { constant: ms(1) } } });
@@ -353,7 +357,7 @@ describe('a full disk', () => {
       onMessage: { Written: (node) => node.mark('heard') },
       onDisk: { synced: () => undefined, failed: (node) => node.send(node.peers[0]!, { type: 'Failed' }) },
     });
-    const faults: Fault[] = [{ do: 'disk', whom: 'all', how: 'full', at: 0 }];
+    const faults: Fault[] = [{ do: 'disk', target: 'all', how: 'full', at: 0 }];
     const result = runQuiet({ protocol, nodes: 2, faults, until: ms(30) });
     const sent = eventsOf(result, 'send').map(({ name }) => name);
     expect(sent).toEqual(['Written', 'Written', 'Failed', 'Failed']);
@@ -375,7 +379,7 @@ describe('a full disk', () => {
         failed: (node, token, error) => node.mark('failed', [token, error]),
       },
     });
-    const faults: Fault[] = [{ do: 'disk', whom: 'n1', how: 'full', at: ms(12), for: ms(10) }];
+    const faults: Fault[] = [{ do: 'disk', target: 'n1', how: 'full', at: ms(12), for: ms(10) }];
     const result = runQuiet({ protocol, nodes: 1, faults, until: ms(30) });
     expect(marks(result, 'synced').map(({ time, detail }) => [time, detail])).toEqual([
       [ms(5), 'write 1'],
@@ -393,7 +397,7 @@ describe('a full disk', () => {
 
 describe('a wiped disk', () => {
   it('loses all synced data', () => {
-    const faults: Fault[] = [{ do: 'crash', whom: 'n1', disk: 'wiped', at: ms(25), for: ms(5) }];
+    const faults: Fault[] = [{ do: 'crash', target: 'n1', disk: 'wiped', at: ms(25), for: ms(5) }];
     for (const disk of [undefined, { syncLatency: { constant: ms(1) } }]) {
       expect(found(logged({ faults, ...(disk && { disk }) }))).toMatchObject({ reason: 'restart', log: [], term: 0 });
     }

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { ms, type Fault, type SimulationConfig } from '../../../engine/index.js';
 import { details, marks, probe, runQuiet, type ProbeNode } from '../probe.js';
 
-const FAILS: Fault = { do: 'fsync', whom: 'n1', at: ms(15) };
-const RESTARTS: Fault = { do: 'crash', whom: 'n1', at: ms(50), for: ms(1) };
+const FAILS: Fault = { do: 'fsync', target: 'n1', at: ms(15) };
+const RESTARTS: Fault = { do: 'crash', target: 'n1', at: ms(50), for: ms(1) };
 
 /** Appends and syncs the records 1, 2 and 3, at 10, 20 and 30 ms. With `FAILS`, the second sync fails. */
 function runJournal(onFailure: (node: ProbeNode) => void, faults: Fault[], more: Partial<SimulationConfig> = {}) {
@@ -58,12 +58,12 @@ describe('a failed sync of handlers', () => {
 
   it('restarts a node that halts, unless a fault keeps it down', () => {
     expect(marks(runJournal(halt, [FAILS]), 'recovered').map(({ time }) => time)).toEqual([ms(30)]);
-    expect(marks(runJournal(halt, [FAILS, { do: 'crash', whom: 'n1', at: ms(25) }]), 'recovered')).toEqual([]);
+    expect(marks(runJournal(halt, [FAILS, { do: 'crash', target: 'n1', at: ms(25) }]), 'recovered')).toEqual([]);
   });
 
   it('leaves no hole if a paused node halts as soon as it can', () => {
     // The sync of record 2 runs from 22 to 34 ms, and record 3 waits for the next one.
-    const pause: Fault = { do: 'pause', whom: 'n1', at: ms(31), for: ms(40) };
+    const pause: Fault = { do: 'pause', target: 'n1', at: ms(31), for: ms(40) };
     const disk = { syncLatency: { constant: ms(12) }, loseUnsynced: false };
     expect(details(runJournal(halt, [{ ...FAILS, at: ms(25) }, pause], { disk }), 'recovered')).toEqual([
       { log: records(1, 2, 3), second: { isWritten: true }, damage: [] },

@@ -5,7 +5,7 @@ import { probe, quiet, runQuiet } from '../probe.js';
 
 const checking = (afterStep, more = {}) => ({ name: 'Test', says: '', memory: () => new Map(), afterStep, ...more });
 const SLOW_DISK = { syncLatency: { constant: ms(1) } };
-const crash = (at: number, more = {}) => ({ do: 'crash', whom: 'n1', at: ms(at), ...more }) as Fault;
+const crash = (at: number, more = {}) => ({ do: 'crash', target: 'n1', at: ms(at), ...more }) as Fault;
 
 /** Each node decides on its own name at 10 ms, and takes no further step. */
 function decide(invariant, config = {}, halts = false) {
@@ -77,7 +77,7 @@ describe('an invariant', () => {
 
   it('leaves a damaged disk to onStart, unless it declares whileDown', () => {
     const isOwn = (_, { id, durable }) => (['', id].includes(durable.decided) ? null : 'damaged');
-    const faults = [crash(20), { do: 'disk', how: 'corrupt', whom: 'n1', at: ms(30) }];
+    const faults = [crash(20), { do: 'disk', how: 'corrupt', target: 'n1', at: ms(30) }];
     expect(decide(checking(isOwn), { faults })).toMatchObject({ violations: [], reportedNotChecked: [{}] });
     expect(decide(checking(isOwn, { whileDown: true }), { faults }).failedAt).toBe(ms(30));
   });
@@ -103,7 +103,7 @@ describe('an invariant', () => {
 
   it('that only an upgraded version has is reported as not checked', () => {
     const versions = { next: probe({ invariants: [checking(() => 'wrong', { name: 'New' })] }) };
-    const faults = [{ do: 'upgrade', whom: 'n1', version: 'next', at: ms(20) }];
+    const faults = [{ do: 'upgrade', target: 'n1', version: 'next', at: ms(20) }];
     expect(
       decide(
         checking(() => null),
@@ -135,7 +135,7 @@ describe('the incremental check', () => {
     fc.array(
       fc
         .tuple(fc.constantFrom(...kinds), fc.constantFrom('n1', 'n2', 'n3'), fc.integer({ min: 1, max: 40 }))
-        .map(([kind, whom, at]) => ({ ...kind, whom, at: ms(at) }) as Fault),
+        .map(([kind, target, at]) => ({ ...kind, target, at: ms(at) }) as Fault),
       { maxLength: 8 },
     );
   const writer = (drivesDisk: boolean, invariant) =>

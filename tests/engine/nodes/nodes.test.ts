@@ -58,7 +58,7 @@ describe('a start', () => {
   });
 
   it('precedes faults and scripted operations at time 0', () => {
-    const faults: Fault[] = [{ do: 'crash', whom: 'n1', at: 0, for: ms(35) }];
+    const faults: Fault[] = [{ do: 'crash', target: 'n1', at: 0, for: ms(35) }];
     const result = runQuiet({ protocol: counter, nodes: 1, faults, until: ms(100), survivable: false });
     expect(details(result, 'start').map(({ reason }) => reason)).toEqual(['first', 'restart']);
     const part: Fault[] = [{ do: 'partition', shape: { isolate: 'n3' }, at: 0 }];
@@ -69,7 +69,7 @@ describe('a start', () => {
 
 describe('a crash', () => {
   it('loses volatile state, keeps durable state, and gives onStart the reason', () => {
-    const faults: Fault[] = [{ do: 'crash', whom: 'n1', at: ms(35), for: ms(20) }];
+    const faults: Fault[] = [{ do: 'crash', target: 'n1', at: ms(35), for: ms(20) }];
     const result = runQuiet({ protocol: counter, nodes: 2, faults, until: ms(100) });
     expect(marks(result, 'start').filter(({ node }) => node === 'n1')).toEqual([
       { node: 'n1', time: 0, detail: { reason: 'first', damage: [], kept: 0, lost: 0 } },
@@ -82,7 +82,7 @@ describe('a crash', () => {
 
   it('leaves no volatile state in the view of the node', () => {
     const simulation = new Simulation(
-      quiet({ protocol: counter, nodes: 2, faults: [{ do: 'crash', whom: 'n1', at: ms(35) }], until: ms(50) }),
+      quiet({ protocol: counter, nodes: 2, faults: [{ do: 'crash', target: 'n1', at: ms(35) }], until: ms(50) }),
     );
     simulation.run();
     expect(simulation.node('n1')).toMatchObject({ up: false, durable: { kept: 3 }, volatile: {} });
@@ -92,8 +92,8 @@ describe('a crash', () => {
 
   it('loses the inbox and any messages that arrive while the node is down', () => {
     const faults: Fault[] = [
-      { do: 'pause', whom: 'n2', at: 10_500, for: ms(15) },
-      { do: 'crash', whom: 'n2', at: 20_500, for: ms(10) },
+      { do: 'pause', target: 'n2', at: 10_500, for: ms(15) },
+      { do: 'crash', target: 'n2', at: 20_500, for: ms(10) },
     ];
     const result = runQuiet({ protocol: sender, nodes: 2, faults });
     expect(details(result, 'got')).toEqual([...upTo(9), ...upTo(50).slice(29)]);
@@ -105,17 +105,17 @@ describe('a crash', () => {
 
   it('of a node that is already down does nothing and schedules no restart', () => {
     const faults: Fault[] = [
-      { do: 'crash', whom: 'n1', at: ms(5) },
-      { do: 'crash', whom: 'n1', at: ms(10), for: ms(10) },
+      { do: 'crash', target: 'n1', at: ms(5) },
+      { do: 'crash', target: 'n1', at: ms(10), for: ms(10) },
     ];
     expect(details(runQuiet({ protocol: counter, nodes: 1, faults }), 'start').length).toBe(1);
   });
 
   it('does not restart a node that has since restarted and crashed again', () => {
     const faults: Fault[] = [
-      { do: 'crash', whom: 'n1', at: ms(5), for: ms(50) },
-      { do: 'restart', whom: 'n1', at: ms(10) },
-      { do: 'crash', whom: 'n1', at: ms(20) },
+      { do: 'crash', target: 'n1', at: ms(5), for: ms(50) },
+      { do: 'restart', target: 'n1', at: ms(10) },
+      { do: 'crash', target: 'n1', at: ms(20) },
     ];
     expect(marks(runQuiet({ protocol: counter, nodes: 1, faults }), 'start').map(({ time }) => time)).toEqual([
       0,
@@ -126,7 +126,7 @@ describe('a crash', () => {
 
 describe('a pause', () => {
   it('preserves order and loses nothing', () => {
-    const faults: Fault[] = [{ do: 'pause', whom: 'n2', at: 10_500, for: ms(20) }];
+    const faults: Fault[] = [{ do: 'pause', target: 'n2', at: 10_500, for: ms(20) }];
     const result = runQuiet({ protocol: sender, nodes: 2, faults });
     expect(details(result, 'got')).toEqual(upTo(50));
     const late = marks(result, 'got').filter(({ time }) => time === 30_500);
@@ -136,7 +136,7 @@ describe('a pause', () => {
 
   it('keeps messages that arrived before a partition', () => {
     const faults: Fault[] = [
-      { do: 'pause', whom: 'n2', at: 10_500, for: ms(20) },
+      { do: 'pause', target: 'n2', at: 10_500, for: ms(20) },
       { do: 'partition', shape: { isolate: 'n2' }, at: 20_500, for: ms(50) },
     ];
     expect(details(runQuiet({ protocol: sender, nodes: 2, faults }), 'got')).toEqual(upTo(19));
@@ -144,8 +144,8 @@ describe('a pause', () => {
 
   it('defers timers until it ends', () => {
     const faults: Fault[] = [
-      { do: 'pause', whom: 'n1', at: ms(5) },
-      { do: 'resume', whom: 'n1', at: ms(42) },
+      { do: 'pause', target: 'n1', at: ms(5) },
+      { do: 'resume', target: 'n1', at: ms(42) },
     ];
     const result = runQuiet({ protocol: counter, nodes: 1, faults, until: ms(60) });
     expect(eventsOf(result, 'timer').map(({ time }) => time)).toEqual([ms(42), ms(52)]);
@@ -153,8 +153,8 @@ describe('a pause', () => {
 
   it('is not ended by a shorter overlapping pause', () => {
     const faults: Fault[] = [
-      { do: 'pause', whom: 'n2', at: ms(5), for: ms(50) },
-      { do: 'pause', whom: 'n2', at: ms(10), for: ms(10) },
+      { do: 'pause', target: 'n2', at: ms(5), for: ms(50) },
+      { do: 'pause', target: 'n2', at: ms(10), for: ms(10) },
     ];
     const result = runQuiet({ protocol: sender, nodes: 2, faults });
     expect(eventsOf(result, 'resume').map(({ time }) => time)).toEqual([ms(55)]);
@@ -176,8 +176,8 @@ describe('a pause', () => {
       onConnection: { reset: (node) => node.mark('reset') },
     });
     const faults: Fault[] = [
-      { do: 'pause', whom: 'n1', at: ms(11), for: ms(50) },
-      { do: 'crash', whom: 'n3', at: ms(30) },
+      { do: 'pause', target: 'n1', at: ms(11), for: ms(50) },
+      { do: 'crash', target: 'n3', at: ms(30) },
     ];
     const result = runQuiet({ protocol, faults, disk: { syncLatency: { constant: ms(5) } } });
     const sent = eventsOf(result, 'send')
@@ -212,7 +212,7 @@ describe('a pause', () => {
         },
       },
     });
-    const faults: Fault[] = [{ do: 'pause', whom: 'n2', at: 4_050, for: ms(5) }];
+    const faults: Fault[] = [{ do: 'pause', target: 'n2', at: 4_050, for: ms(5) }];
     const result = runQuiet({ protocol, faults, nodes: 2 });
     expect(details(result, 'got')).toEqual(upTo(60));
     // Every message is either delivered or dropped.
@@ -224,7 +224,7 @@ describe('a pause', () => {
 
 describe('a slow node', () => {
   it('handles one event at a time, in order', () => {
-    const faults: Fault[] = [{ do: 'slow', whom: 'n2', at: 0, processing: { constant: ms(3) }, for: ms(60) }];
+    const faults: Fault[] = [{ do: 'slow', target: 'n2', at: 0, processing: { constant: ms(3) }, for: ms(60) }];
     const got = marks(runQuiet({ protocol: sender, nodes: 2, faults }), 'got');
     expect(got.map(({ detail }) => detail)).toEqual(upTo(50));
     const gaps = got.map(({ time }, i) => time - (got[i - 1]?.time ?? time)).slice(1);
@@ -234,7 +234,7 @@ describe('a slow node', () => {
   });
 
   it('delays its own timers too', () => {
-    const faults: Fault[] = [{ do: 'slow', whom: 'n1', at: 0, processing: { constant: ms(25) } }];
+    const faults: Fault[] = [{ do: 'slow', target: 'n1', at: 0, processing: { constant: ms(25) } }];
     const timers = eventsOf(runQuiet({ protocol: counter, nodes: 1, faults, until: ms(120) }), 'timer').map(
       ({ time }) => time,
     );
@@ -252,7 +252,7 @@ describe('members', () => {
   });
 
   it('on standby are started by a start fault and know the other members', () => {
-    const faults: Fault[] = [{ do: 'start', whom: 'n3', at: ms(5) }];
+    const faults: Fault[] = [{ do: 'start', target: 'n3', at: ms(5) }];
     const starts = marks(runQuiet({ protocol: membership, standby: ['n3'], faults }), 'start');
     expect(starts.map(({ node, time, detail }) => [node, time, detail.reason, detail.members, detail.peers])).toEqual([
       ['n1', 0, 'first', ['n1', 'n2'], ['n2']],
@@ -272,15 +272,15 @@ describe('members', () => {
           ),
       },
     });
-    const faults: Fault[] = [{ do: 'stop', whom: 'n2', at: ms(5) }];
+    const faults: Fault[] = [{ do: 'stop', target: 'n2', at: ms(5) }];
     expect(details(runQuiet({ protocol: asks, standby: ['n3'], faults }), 'are nodes')).toEqual([['n1', 'n2', 'n3']]);
   });
 
   it('that are stopped stay down, even if a restart was scheduled', () => {
     const faults: Fault[] = [
-      { do: 'crash', whom: 'n1', at: ms(5), for: ms(20) },
-      { do: 'stop', whom: 'n1', at: ms(10) },
-      { do: 'restart', whom: 'n1', at: ms(40) },
+      { do: 'crash', target: 'n1', at: ms(5), for: ms(20) },
+      { do: 'stop', target: 'n1', at: ms(10) },
+      { do: 'restart', target: 'n1', at: ms(40) },
     ];
     const result = runQuiet({ protocol: membership, nodes: 1, faults });
     expect(details(result, 'start').length).toBe(1);
@@ -288,8 +288,8 @@ describe('members', () => {
 
   it('that are started after a stop keep their disk', () => {
     const faults: Fault[] = [
-      { do: 'stop', whom: 'n1', at: ms(5) },
-      { do: 'start', whom: 'n1', at: ms(10) },
+      { do: 'stop', target: 'n1', at: ms(5) },
+      { do: 'start', target: 'n1', at: ms(10) },
     ];
     const result = runQuiet({ protocol: membership, nodes: 1, faults });
     expect(details(result, 'start').map(({ reason, starts }) => [reason, starts])).toEqual([
@@ -325,7 +325,7 @@ describe('an upgrade', () => {
   });
 
   it('restarts the node with new options', () => {
-    const faults: Fault[] = [{ do: 'upgrade', whom: 'n1', options: { every: 20 }, at: ms(5) }];
+    const faults: Fault[] = [{ do: 'upgrade', target: 'n1', options: { every: 20 }, at: ms(5) }];
     const result = runQuiet({ protocol: old, nodes: 2, faults });
     expect(details(result, 'start').map(({ reason, options }) => [reason, options.every])).toEqual([
       ['first', 10],
@@ -335,7 +335,7 @@ describe('an upgrade', () => {
   });
 
   it('restarts the node with a new version, whose new options take their defaults', () => {
-    const faults: Fault[] = [{ do: 'upgrade', whom: 'n1', version: 'two', options: { every: 20 }, at: ms(5) }];
+    const faults: Fault[] = [{ do: 'upgrade', target: 'n1', version: 'two', options: { every: 20 }, at: ms(5) }];
     const result = runQuiet({ protocol: old, versions: { two: next }, nodes: 2, faults });
     expect(details(result, 'start').at(-1)).toEqual({
       reason: 'upgrade',
@@ -353,8 +353,8 @@ describe('an upgrade', () => {
 
   it('of a node that is down takes effect when it restarts', () => {
     const faults: Fault[] = [
-      { do: 'crash', whom: 'n1', at: ms(2), for: ms(10) },
-      { do: 'upgrade', whom: 'n1', version: 'two', at: ms(5) },
+      { do: 'crash', target: 'n1', at: ms(2), for: ms(10) },
+      { do: 'upgrade', target: 'n1', version: 'two', at: ms(5) },
     ];
     const result = runQuiet({ protocol: old, versions: { two: next }, nodes: 1, faults });
     expect(details(result, 'start').map(({ reason, version }) => [reason, version])).toEqual([

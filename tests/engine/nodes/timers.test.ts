@@ -164,7 +164,7 @@ describe('timers', () => {
       },
       onTimer: { old: (node) => node.mark('old'), both: (node) => node.mark('both') },
     });
-    const result = runQuiet({ protocol, nodes: 1, faults: [{ do: 'crash', whom: 'n1', at: ms(10), for: ms(5) }] });
+    const result = runQuiet({ protocol, nodes: 1, faults: [{ do: 'crash', target: 'n1', at: ms(10), for: ms(5) }] });
     expect(result.marks.get('old')).toBeUndefined();
     expect(marks(result, 'both').map(({ time }) => time)).toEqual([ms(45)]);
   });

@@ -103,13 +103,15 @@ describe('a call', () => {
   });
 
   it('gives no result to a later incarnation of the caller', () => {
-    const { results, parts } = run(ONE, [{ to: 'db-3' }], { faults: [{ do: 'restart', whom: 'front', at: 101_500 }] });
+    const { results, parts } = run(ONE, [{ to: 'db-3' }], {
+      faults: [{ do: 'restart', target: 'front', at: 101_500 }],
+    });
     expect(results).toEqual([]);
     expect(parts[1].histories().get('db').at(-1)).toMatchObject({ type: 'info', error: 'the caller crashed' });
   });
 
   it('does not time out while the caller is paused', () => {
-    const faults = [{ do: 'pause', whom: 'front', at: ms(110), for: ms(500) }];
+    const faults = [{ do: 'pause', target: 'front', at: ms(110), for: ms(500) }];
     const { trace } = run(ONE, [{ request: 'ignore', timeout: ms(50) }], { faults });
     expect([...trace.events(['timer'])]).toMatchObject([{ name: 'timeout:next', time: ms(610) }]);
   });
@@ -158,8 +160,8 @@ describe('a part', () => {
     ['b', ['b1-1', 'b2-1']],
     ['b2/leader', ['b2-1']],
     ['leader', ['a-1', 'b1-1', 'b2-1']],
-  ])('is selected by %s', (whom, crashed) => {
-    const { trace } = run(TWO, [], { faults: [{ do: 'crash', whom, at: 1 }] });
+  ])('is selected by %s', (target, crashed) => {
+    const { trace } = run(TWO, [], { faults: [{ do: 'crash', target, at: 1 }] });
     expect([...trace.events(['crash'])].map(({ node }) => node)).toEqual(crashed);
   });
 

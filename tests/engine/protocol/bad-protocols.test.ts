@@ -66,7 +66,7 @@ describe('a handler', () => {
       onMessage: { Item: () => undefined },
       onConnection: { reset: () => oops() },
     });
-    const faults = [{ do: 'crash', whom: 'n3', at: ms(5) }] as const;
+    const faults = [{ do: 'crash', target: 'n3', at: ms(5) }] as const;
     expect(violationOf(reset, { faults }).message).toBe("probe's onConnection.reset at n1 threw Error: oops");
   });
 
@@ -287,15 +287,15 @@ describe('protocol code other than handlers', () => {
 
   it('a role function that throws causes a violation when it is called', () => {
     const protocol = probe({ role: () => oops() });
-    const faults = [{ do: 'crash', whom: 'leader', at: ms(1) }] as const;
+    const faults = [{ do: 'crash', target: 'leader', at: ms(1) }] as const;
     expect(violationOf(protocol, { faults }).message).toBe("probe's role of n1 threw Error: oops");
   });
 
   it('a recovered hook that throws causes a violation', () => {
     const protocol = probe({ recovered: () => oops() });
     const faults = [
-      { do: 'crash', whom: 'n1', disk: 'wiped', at: ms(1), for: ms(1) },
-      { do: 'crash', whom: 'n2', at: ms(5) },
+      { do: 'crash', target: 'n1', disk: 'wiped', at: ms(1), for: ms(1) },
+      { do: 'crash', target: 'n2', at: ms(5) },
     ] as const;
     expect(violationOf(protocol, { faults, survivable: true }).message).toBe(
       "probe's recovered of n1 threw Error: oops",

@@ -35,7 +35,10 @@ function tickers(name: string): AnyProtocol {
 const config = { protocol: tickers('tickers'), nodes: 1, seed: '1', until: ms(45) };
 
 it("reports a crash to the kind's operating system", () => {
-  const { marks } = new Simulation({ ...config, faults: [{ do: 'crash', whom: 'n1', at: ms(25), for: ms(1) }] }).run();
+  const { marks } = new Simulation({
+    ...config,
+    faults: [{ do: 'crash', target: 'n1', at: ms(25), for: ms(1) }],
+  }).run();
   expect(Object.fromEntries(marks)).toEqual({ 'tick 1': 2, 'tick 2': 1 });
 });
 

@@ -125,7 +125,7 @@ describe('replay by key', () => {
   });
 
   it('uses default values for the other choices on request', () => {
-    const choices = new Choices('s', { overrides: new Map([['a#2', 0.9]]), missing: 'dull' });
+    const choices = new Choices('s', { overrides: new Map([['a#2', 0.9]]), missing: 'default' });
     const stream = choices.stream('a', '', 0.5);
     expect([choices.draw(stream), choices.draw(stream), choices.draw(stream)]).toEqual([0.5, 0.9, 0.5]);
   });
@@ -156,7 +156,7 @@ describe('replay by key', () => {
         ['drop', 'duplicate', 'corrupt'].includes(kind),
       ).length;
     expect(dropped(undefined)).toBeGreaterThan(20);
-    expect(dropped({ overrides: new Map(), missing: 'dull' })).toBe(0);
+    expect(dropped({ overrides: new Map(), missing: 'default' })).toBe(0);
   });
 });
 
@@ -223,7 +223,7 @@ describe('node.random', () => {
   });
 
   it('with default choices, takes no rare branch and picks the middle of a range', () => {
-    const { seen } = drawing({ overrides: new Map(), missing: 'dull' });
+    const { seen } = drawing({ overrides: new Map(), missing: 'default' });
     expect(new Set(seen['rarely'])).toEqual(new Set([false]));
     expect(new Set(seen['chance'])).toEqual(new Set([false]));
     expect(new Set(seen['integer'])).toEqual(new Set([0]));

@@ -20,11 +20,11 @@ const stormy: SimulationConfig = {
   disk: { syncLatency: { exponential: { mean: ms(2) } }, torn: 0.5 },
   continueAfterViolation: true,
   faults: [
-    { do: 'crash', whom: { random: 1 }, at: ms(150), for: ms(80), times: 3, every: ms(200) },
+    { do: 'crash', target: { random: 1 }, at: ms(150), for: ms(80), times: 3, every: ms(200) },
     { do: 'partition', shape: { halves: true }, at: ms(300), for: ms(150) },
-    { do: 'pause', whom: 'n1', when: { mark: 'told', nth: 4 }, for: ms(60) },
-    { do: 'disk', whom: 'n2', how: 'corrupt', at: ms(500) },
-    { do: 'restart', whom: 'n2', at: ms(505) },
+    { do: 'pause', target: 'n1', when: { mark: 'told', nth: 4 }, for: ms(60) },
+    { do: 'disk', target: 'n2', how: 'corrupt', at: ms(500) },
+    { do: 'restart', target: 'n2', at: ms(505) },
   ],
 };
 

@@ -75,7 +75,7 @@ describe('an invariant', () => {
     expect(outcome({ script, nodeOptions: { n1: { isStrict: false } } })).toEqual(disabled);
   });
   it('can be disabled by an upgrade', () => {
-    const faults = [{ do: 'upgrade', whom: 'n1', at: 1, options: { isStrict: false } }];
+    const faults = [{ do: 'upgrade', target: 'n1', at: 1, options: { isStrict: false } }];
     expect(outcome({ script, faults })).toEqual(disabled);
   });
   it('is listed as not checked if it had no input', () => {

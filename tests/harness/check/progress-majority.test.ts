@@ -41,10 +41,10 @@ describe('a correctly rejected compare-and-set', () => {
 
 describe('without a reachable majority', () => {
   it.each([
-    ['crashed', { do: 'crash', whom: ['n1', 'n2'] }],
-    ['crashed until after the run', { do: 'crash', whom: ['n1', 'n2'], for: '1h' }],
-    ['paused', { do: 'pause', whom: ['n1', 'n2'] }],
-    ['stopped', { do: 'stop', whom: ['n1', 'n2'] }],
+    ['crashed', { do: 'crash', target: ['n1', 'n2'] }],
+    ['crashed until after the run', { do: 'crash', target: ['n1', 'n2'], for: '1h' }],
+    ['paused', { do: 'pause', target: ['n1', 'n2'] }],
+    ['stopped', { do: 'stop', target: ['n1', 'n2'] }],
     ['partitioned', { do: 'partition', shape: { groups: [['n1'], ['n2'], ['n3']] } }],
     ['behind links that lose everything', { do: 'link', rule: { loss: 1 } }],
     ['partitioned from the clients', { do: 'link', from: 'clients', rule: { hold: true } }],
@@ -55,14 +55,14 @@ describe('without a reachable majority', () => {
   });
 
   it('a scenario can still demonstrate the stall', () => {
-    const faults = [{ do: 'crash', whom: ['n1', 'n2'], at: 0 }];
+    const faults = [{ do: 'crash', target: ['n1', 'n2'], at: 0 }];
     expect(run({ clients, faults, expects: { violation: 'progress' } }).expected).toBe(true);
   });
 
   it('interactive crashes violate neither progress nor a liveness property', () => {
     const live = openRun(scenarioNamed('raft/leader-crash') as Scenario, { seed: '42' });
     live.simulation.goTo({ time: ms(100) });
-    live.simulation.intervene({ do: 'crash', whom: ['n1', 'n2', 'n3'] });
+    live.simulation.intervene({ do: 'crash', target: ['n1', 'n2', 'n3'] });
     const { verdict, coverage } = live.finish();
     expect(verdict).toBe('undecided');
     const waived = coverage.filter(({ reason }) => reason?.startsWith('no majority'));

@@ -37,7 +37,7 @@ const run = (more: object): ScenarioRun =>
     } as never),
     { seed: '1', online: true },
   );
-const pause = (more: object): object => ({ faults: [{ do: 'pause', whom: 'n1', at: '1s', ...more }] });
+const pause = (more: object): object => ({ faults: [{ do: 'pause', target: 'n1', at: '1s', ...more }] });
 
 describe('a progress violation', () => {
   it.each([
@@ -120,7 +120,7 @@ describe('the progress check', () => {
 });
 
 describe('notes about the plan', () => {
-  const late: Fault = { do: 'pause', whom: 'n1', at: 10_000_000 };
+  const late: Fault = { do: 'pause', target: 'n1', at: 10_000_000 };
   const calm = { options: { answersUntilMs: 9_000 }, progress: undefined };
   it.each([
     [
@@ -150,7 +150,7 @@ describe('notes about the plan', () => {
     ],
     [
       'a fault time without a unit',
-      { faults: [{ do: 'pause', whom: 'n1', at: 2, for: '1s' }] },
+      { faults: [{ do: 'pause', target: 'n1', at: 2, for: '1s' }] },
       'faults.0.at has no unit, so it means 2 us; did you mean 2s?',
     ],
   ])('report %s', (_, more, note) => expect(planNotes(run({ ...calm, ...more }))).toEqual([note]));

@@ -7,7 +7,7 @@ import { defineScenario, type ScenarioDefinition } from '../../../harness/schema
 beforeEach(() => void vi.spyOn(BudgetMeter.prototype, 'left', 'get').mockReturnValue(0));
 afterEach(() => vi.restoreAllMocks());
 
-it.each([[[]], [[{ do: 'crash', whom: 'n1', at: 1_000_000 } as const]]])(
+it.each([[[]], [[{ do: 'crash', target: 'n1', at: 1_000_000 } as const]]])(
   'a property that exhausts its budget leaves the run undecided, even with added faults: %j',
   (faults) => {
     const scenario = defineScenario(

@@ -33,7 +33,7 @@ function courseOf(name: string): Partial<ScenarioInput> {
 const SEEDS = ['1', '2', '3'];
 
 it('if added faults leave no time to check a property, the other checks determine the verdict', () => {
-  const faults = [{ do: 'crash', whom: 'leader', at: 9_900_000 }] as const;
+  const faults = [{ do: 'crash', target: 'leader', at: 9_900_000 }] as const;
   const run = runScenario(named('raft/leader-crash'), { seed: '1', faults });
   expect(run.properties.map(({ verdict }) => verdict)).toContain('undecided');
   expect(run.verdict).toBe('ok');
@@ -46,8 +46,8 @@ describe('the properties of built-in scenarios', () => {
       'a leader follows',
       {
         faults: [
-          { do: 'crash', whom: { random: 2, of: { not: 'leader' } }, at: '2s' },
-          { do: 'crash', whom: 'leader', at: '2s' },
+          { do: 'crash', target: { random: 2, of: { not: 'leader' } }, at: '2s' },
+          { do: 'crash', target: 'leader', at: '2s' },
         ],
       },
     ],
@@ -71,7 +71,7 @@ describe('the properties of built-in scenarios', () => {
         options: { electionTimeoutMsMin: 200, electionTimeoutMsMax: 200 },
       },
     ],
-    ['bully/returning-coordinator', 'the highest leads again', { faults: [{ do: 'crash', whom: 'n5', at: '1s' }] }],
+    ['bully/returning-coordinator', 'the highest leads again', { faults: [{ do: 'crash', target: 'n5', at: '1s' }] }],
     [
       'message-queue/happy-path',
       'exactly once',
@@ -88,19 +88,19 @@ describe('the properties of built-in scenarios', () => {
         options: { delivery: 'at-most-once', consumer: 'careless', promise: 'at-most-once' },
       },
     ],
-    ['bully/coordinator-crash', 'one coordinator in the end', { faults: [{ do: 'crash', whom: 'all', at: '1s' }] }],
+    ['bully/coordinator-crash', 'one coordinator in the end', { faults: [{ do: 'crash', target: 'all', at: '1s' }] }],
     [
       'leases/happy-path',
       'mutual exclusion',
-      { faults: [{ do: 'pause', whom: 'subject', when: { mark: 'checked-lease' }, for: '3s' }] },
+      { faults: [{ do: 'pause', target: 'subject', when: { mark: 'checked-lease' }, for: '3s' }] },
     ],
     [
       'zab/leader-crash',
       'one leader a term',
       {
         faults: [
-          { do: 'crash', whom: 'n5', at: '1s' },
-          { do: 'crash', whom: { not: 'n5' }, disk: 'wiped', at: '1s', for: '100ms' },
+          { do: 'crash', target: 'n5', at: '1s' },
+          { do: 'crash', target: { not: 'n5' }, disk: 'wiped', at: '1s', for: '100ms' },
         ],
       },
     ],
@@ -121,7 +121,7 @@ describe('the properties of built-in scenarios', () => {
     [
       'two-phase-commit/happy-path',
       'nobody is blocked',
-      { faults: [{ do: 'crash', whom: 'n1', at: '1s', for: '2s' }] },
+      { faults: [{ do: 'crash', target: 'n1', at: '1s', for: '2s' }] },
     ],
   ];
 
@@ -355,6 +355,6 @@ describe('each kind of property', () => {
       ['n2', 'in'],
     ];
     expect(judged(notes, lock).verdict).toBe('violation');
-    expect(judged(notes, lock, { faults: [{ do: 'crash', whom: 'n1', at: '150ms' }] }).verdict).toBe('ok');
+    expect(judged(notes, lock, { faults: [{ do: 'crash', target: 'n1', at: '150ms' }] }).verdict).toBe('ok');
   });
 });

@@ -28,7 +28,7 @@ function kindsIn(plan) {
   const { faults = [], clients = {}, until, nodes } = plan.added;
   const lost = faults
     .filter(isPermanentCrash)
-    .reduce((sum, { whom }) => sum + (whom.random ?? [whom].flat().length), 0);
+    .reduce((sum, { target }) => sum + (target.random ?? [target].flat().length), 0);
   return [
     ...faults.map((fault) => fault.do),
     ...Object.keys(clients.opening ?? {}).map((trait) => `load: ${trait}`),
@@ -109,7 +109,7 @@ describe('a harmless addition', () => {
 });
 
 describe('in every milder plan', () => {
-  const targetsOf = ({ whom }) => [whom ?? []].flat();
+  const targetsOf = ({ target }) => [target ?? []].flat();
 
   /** Returns the beginning and the end of a written fault at each of its nodes, among the faults that a run injected. */
   function periodsOf(written, injected) {
@@ -117,7 +117,7 @@ describe('in every milder plan', () => {
     const index = injected.findIndex(isSame);
     if (index === -1) return 'never injected';
     const undoing = injected.slice(index + 1).filter((later) => kindOf(later).undoes?.(later, written));
-    return (written.whom === undefined ? [null] : targetsOf(written)).map((node) => {
+    return (written.target === undefined ? [null] : targetsOf(written)).map((node) => {
       const repair = undoing.find((later) => node === null || targetsOf(later).includes(node));
       const { at, for: duration = Infinity } = injected[index];
       return { from: at, to: Math.min(at + duration, repair?.at ?? Infinity) };
@@ -136,7 +136,7 @@ describe('in every milder plan', () => {
   }
 
   it('of a single added crash, each written fault begins and ends as it did before', async () => {
-    const added = { faults: [{ do: 'crash', whom: { random: 1 }, at: 1, for: 1 }] };
+    const added = { faults: [{ do: 'crash', target: { random: 1 }, at: 1, for: 1 }] };
     const withFaults = setups.filter(({ outages }) => outages.length > 0);
     await holds(60, withFaults, spellings, (setup, spelling) => {
       const scenario = scenarioOf(setup, { spelling });

@@ -312,7 +312,7 @@ it('the excuse of a long outage does not heal a partition that the scenario has 
     properties: [{ ...rejoins, then: { mark: 'joined' } }],
     swarm: { families: ['crash'], permanent: false },
   });
-  const faults = [{ do: 'crash', whom: 'n1', at: ms(2_900), for: ms(10) }];
+  const faults = [{ do: 'crash', target: 'n1', at: ms(2_900), for: ms(10) }];
   const repro = { seed: '1', fuzzed: true, faults, until: seconds(5) };
   expect(runRepro(scenario, repro).violations).toMatchObject([{ property: 'rejoins' }]);
 });

@@ -19,9 +19,9 @@ import { planOf } from '../../../analysis/search/strategies/plan-of.js';
 import { storedFailure } from '../../../analysis/search/strategies/stored-plan.js';
 import { backOff, needsPeer, slowQueue, soleServer, unreplicatedShard } from './excusable-systems.js';
 
-const RESTART = { do: 'crash', whom: 'all', at: ms(60), for: ms(10) };
+const RESTART = { do: 'crash', target: 'all', at: ms(60), for: ms(10) };
 const ASKING_RUNNING_NODES = { opening: { until: ms(500), target: 'random' }, target: { nodes: { random: 3 } } };
-const losing = (whom) => ({ faults: [RESTART, { do: 'crash', whom, at: ms(300) }], clients: ASKING_RUNNING_NODES });
+const losing = (target) => ({ faults: [RESTART, { do: 'crash', target, at: ms(300) }], clients: ASKING_RUNNING_NODES });
 
 /** Each plan fails its correct system in some seeds, unless it is excused. */
 const CASES = [

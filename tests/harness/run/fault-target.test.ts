@@ -9,8 +9,7 @@ import {
   type ScenarioInput,
 } from '../../../harness/index.js';
 import { withPlan } from '../../../harness/run/plan.js';
-import { withTargetKey } from '../../../engine/faults/target-key.js';
-import { reproSchema } from '../../../harness/schema/repro-schema.js';
+import { readRepro } from '../../../analysis/diagnosis/repro/repro.js';
 
 const base = { name: 'mine', summary: 'One crash.', nodes: 3, until: '500ms' };
 const define = (faults: ScenarioInput['faults']): Scenario => defineScenario({ ...base, protocol: raft, faults });
@@ -23,7 +22,7 @@ describe("a fault's target", () => {
 
   it('gives the same scenario and digest as whom', () => {
     expect(JSON.stringify(withTarget)).toBe(JSON.stringify(withWhom));
-    expect(withTarget.faults).toStrictEqual([{ do: 'crash', whom: 'n1', at: 100_000 }]);
+    expect(withTarget.faults).toStrictEqual([{ do: 'crash', target: 'n1', at: 100_000 }]);
     expect(runScenario(withTarget, { seed: '1' }).result.digest).toBe(
       runScenario(withWhom, { seed: '1' }).result.digest,
     );
@@ -35,24 +34,22 @@ describe("a fault's target", () => {
 
   it.each(['target', 'whom'])('can be changed with --set faults.0.%s', (key) => {
     for (const scenario of [withTarget, withWhom]) {
-      expect(withSettings(scenario, { [`faults.0.${key}`]: 'n2' }).faults).toMatchObject([{ whom: 'n2' }]);
+      expect(withSettings(scenario, { [`faults.0.${key}`]: 'n2' }).faults).toMatchObject([{ target: 'n2' }]);
     }
     const random = define([{ do: 'crash', target: { random: 1 }, at: 0 }]);
-    expect(withSettings(random, { [`faults.0.${key}.random`]: '2' }).faults).toMatchObject([{ whom: { random: 2 } }]);
+    expect(withSettings(random, { [`faults.0.${key}.random`]: '2' }).faults).toMatchObject([{ target: { random: 2 } }]);
   });
 
   it('is required, and cannot be combined with whom', () => {
     expect(() => yaml('{ do: crash, at: 1s }')).toThrow(
       /^a\.yaml:7:.*target: required field is missing \(expected a node name/,
     );
-    expect(() => yaml('{ do: crash, target: n1, whom: n1, at: 1s }')).toThrow(
-      'this fault has both "target" and "whom"; remove "whom"',
-    );
+    expect(() => yaml('{ do: crash, target: n1, whom: n1, at: 1s }')).toThrow('unknown key "whom"');
     expect(() => yaml('{ do: heal, target: n1, at: 1s }')).toThrow('unknown key "target"');
   });
 
-  it.each(['target', 'whom'])('is called %s in errors if it was written that way', (key) => {
-    expect(() => define([{ do: 'crash', [key]: 'leeder', at: 0 } as never])).toThrow(`faults.0.${key}: unknown role`);
+  it.each(['target', 'whom'])('is called target in errors if it was written as %s', (key) => {
+    expect(() => define([{ do: 'crash', [key]: 'leeder', at: 0 } as never])).toThrow('faults.0.target: unknown role');
   });
 
   it("is accepted in a repro's interventions, where a request keeps its own target", () => {
@@ -61,9 +58,8 @@ describe("a fault's target", () => {
       { do: 'request', client: 'c1', request: 'get', target: 'n2', afterEvent: 2 },
     ];
     const repro = { format: 'splitbrain-repro', version: 1, scenario: 'mine', seed: '1' };
-    const written = interventions.map(withTargetKey);
-    expect(written[0]).toEqual({ do: 'crash', target: 'n1', afterEvent: 1 });
-    expect(reproSchema.parse({ ...repro, interventions: written }).interventions).toEqual(interventions);
+    const read = readRepro(JSON.stringify({ ...repro, interventions }), 'old.json');
+    expect(read.interventions).toEqual([{ do: 'crash', target: 'n1', afterEvent: 1 }, interventions[1]]);
   });
 });
 

@@ -11,15 +11,19 @@ const at = { at: '100ms' };
 
 describe('an unknown role or message type', () => {
   it.each([
-    ['whom: leeder', { do: 'crash', whom: 'leeder', ...at }, /faults\.0\.whom: unknown role "leeder" .*mean leader\?/],
-    ['a node in capitals', { do: 'crash', whom: 'N1', ...at }, /unknown node "N1" \(the scenario has: n1, n2, n3\)/],
-    ['in a list', { do: 'crash', whom: ['n1', 'leeder'], ...at }, /faults\.0\.whom\.1: unknown role "leeder"/],
-    ['as a role', { do: 'crash', whom: { role: 'zed' }, ...at }, /faults\.0\.whom\.role: unknown role "zed"/],
-    ['in not', { do: 'pause', whom: { not: 'leeder' }, ...at }, /faults\.0\.whom\.not: unknown role/],
+    [
+      'target: leeder',
+      { do: 'crash', target: 'leeder', ...at },
+      /faults\.0\.target: unknown role "leeder" .*mean leader\?/,
+    ],
+    ['a node in capitals', { do: 'crash', target: 'N1', ...at }, /unknown node "N1" \(the scenario has: n1, n2, n3\)/],
+    ['in a list', { do: 'crash', target: ['n1', 'leeder'], ...at }, /faults\.0\.target\.1: unknown role "leeder"/],
+    ['as a role', { do: 'crash', target: { role: 'zed' }, ...at }, /faults\.0\.target\.role: unknown role "zed"/],
+    ['in not', { do: 'pause', target: { not: 'leeder' }, ...at }, /faults\.0\.target\.not: unknown role/],
     [
       'in a random choice',
-      { do: 'pause', whom: { random: 1, of: 'folower' }, ...at },
-      /whom\.of: unknown role .*follower\?/,
+      { do: 'pause', target: { random: 1, of: 'folower' }, ...at },
+      /target\.of: unknown role .*follower\?/,
     ],
     ['a partition', { do: 'partition', shape: { isolate: 'leeder' }, ...at }, /shape\.isolate: unknown role/],
     ['groups', { do: 'partition', shape: { groups: ['n1', 'leeder'] }, ...at }, /shape\.groups\.1: unknown role/],
@@ -34,9 +38,9 @@ describe('an unknown role or message type', () => {
       { do: 'link', types: ['AppendEntires'], rule: { loss: 1 }, ...at },
       /types\.0: unknown message type "AppendEntires" .*mean AppendEntries\?/,
     ],
-    ['sent', { do: 'crash', whom: 'n1', when: { sent: 'RequestVot' } }, /when\.sent: .*mean RequestVote\?/],
-    ['delivered', { do: 'crash', whom: 'n1', when: { delivered: 'x' } }, /when\.delivered: unknown message type "x"/],
-    ['when.node', { do: 'crash', whom: 'n1', when: { mark: 'a', node: 'leeder' } }, /when\.node: unknown role/],
+    ['sent', { do: 'crash', target: 'n1', when: { sent: 'RequestVot' } }, /when\.sent: .*mean RequestVote\?/],
+    ['delivered', { do: 'crash', target: 'n1', when: { delivered: 'x' } }, /when\.delivered: unknown message type "x"/],
+    ['when.node', { do: 'crash', target: 'n1', when: { mark: 'a', node: 'leeder' } }, /when\.node: unknown role/],
   ])('%s', (_, fault, message) => expect(withFault(fault)).toThrow(message));
   it('is rejected in link rules and client targets', () => {
     expect(() => mine({ network: { links: [{ types: ['Nope'], loss: 1 }] } })).toThrow(/network\.links\.0\.types\.0/);
@@ -45,22 +49,22 @@ describe('an unknown role or message type', () => {
   });
   it('is rejected with its position in YAML', () => {
     const yaml = 'name: mine\nsummary: Short.\nprotocol: raft\nnodes: 3\nuntil: 1s\nfaults:\n';
-    expect(() => readYamlScenario(`${yaml}  - {do: crash, whom: leeder, at: 1ms}\n`, 'f.yaml')).toThrow(
-      'f.yaml:7:23: faults.0.whom: unknown role "leeder"',
+    expect(() => readYamlScenario(`${yaml}  - {do: crash, target: leeder, at: 1ms}\n`, 'f.yaml')).toThrow(
+      'f.yaml:7:25: faults.0.target: unknown role "leeder"',
     );
   });
   it.each(['leader', 'all', 'subject', 'n2', 'c1', 'left', ['n1', 'follower'], { zone: 'left' }])(
     'is not reported for valid selectors: %j',
-    (whom) => expect(withFault({ do: 'pause', whom, ...at })).not.toThrow(),
+    (target) => expect(withFault({ do: 'pause', target, ...at })).not.toThrow(),
   );
   it('is not reported for client requests and replies', () => {
-    expect(withFault({ do: 'crash', whom: 'n1', when: { sent: 'request:read' } })).not.toThrow();
+    expect(withFault({ do: 'crash', target: 'n1', when: { sent: 'request:read' } })).not.toThrow();
     expect(withFault({ do: 'link', types: ['reply:ok'], rule: { loss: 1 }, ...at })).not.toThrow();
   });
 
   it('is accepted if another version defines it', () => {
     const next = { ...raft, roles: [...raft.roles!, 'observer'] };
-    expect(() => mine({ versions: { next }, faults: [{ do: 'pause', whom: 'observer', ...at }] })).not.toThrow();
+    expect(() => mine({ versions: { next }, faults: [{ do: 'pause', target: 'observer', ...at }] })).not.toThrow();
   });
 });
 
@@ -102,32 +106,32 @@ describe('the notes of a run', () => {
 
   it.each([
     [
-      { do: 'crash', whom: 'leeder', at: 1_000 },
+      { do: 'crash', target: 'leeder', at: 1_000 },
       'fault 1 (crash) was never injected: no node had the role "leeder" at that time (roles present: follower)',
     ],
     [
-      { do: 'crash', whom: 'n1', when: { mark: 'tiked' } },
+      { do: 'crash', target: 'n1', when: { mark: 'tiked' } },
       'fault 1 (crash) was never injected: the mark "tiked" never occurred (marks in this run: ticked); did you mean ticked?',
     ],
     [
-      { do: 'crash', whom: 'n1', when: { mark: 'ticked', nth: 9 } },
+      { do: 'crash', target: 'n1', when: { mark: 'ticked', nth: 9 } },
       'fault 1 (crash) was never injected: its trigger event occurred 2 times, but never matched the other conditions in "when"',
     ],
     [
-      { do: 'crash', whom: 'n1', when: { mark: 'ticked' }, after: '1s' },
+      { do: 'crash', target: 'n1', when: { mark: 'ticked' }, after: '1s' },
       'fault 1 (crash) was never injected: its trigger fired, but the run ended during its "after" delay',
     ],
     [
-      { do: 'crash', whom: 'clients', at: 1_000 },
+      { do: 'crash', target: 'clients', at: 1_000 },
       'fault 1 (crash) was never injected: it applies only to nodes, not to clients (use a link or partition fault for clients)',
     ],
     [
-      { do: 'crash', whom: 'n1', when: { sent: 'reply:ok' } },
+      { do: 'crash', target: 'n1', when: { sent: 'reply:ok' } },
       'fault 1 (crash) was never injected: no reply:ok was sent',
     ],
   ])('%j', (fault, note) => expect(notes([fault])).toEqual([note]));
   it('are empty if every fault was injected', () =>
-    expect(notes([{ do: 'crash', whom: 'follower', at: 20_000 }])).toEqual([]));
+    expect(notes([{ do: 'crash', target: 'follower', at: 20_000 }])).toEqual([]));
   it('list unhandled messages', () => {
     const deaf = { ...silent, onMessage: {} } as unknown as typeof silent;
     expect(notes([], deaf)).toEqual(['dropped because the receiver has no handler: New ×2']);

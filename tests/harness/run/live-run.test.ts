@@ -56,7 +56,7 @@ describe('a run with manual interventions', () => {
     [{ do: 'lose', message: 'Ping', afterEvent: 3 }, 'expected a message ID (link, type and number)'],
     [{ do: 'heal' }, 'one of afterEvent and afterTime'],
     [{ do: 'heal', afterEvent: 1, afterTime: '2s' }, 'one of afterEvent and afterTime'],
-    [{ do: 'crash', whom: 'n1', at: '1s', afterEvent: 1 }, 'unknown key "at"'],
+    [{ do: 'crash', target: 'n1', at: '1s', afterEvent: 1 }, 'unknown key "at"'],
     [{ do: 'request', client: 'me', request: 'read', afterEvent: 1 }, 'expected a client name such as c1 or c2'],
   ])('is rejected if its repro contains %j', (intervention, message) => {
     const repro = {

@@ -15,7 +15,7 @@ network:
   latency: {uniform: [1ms, 10ms]}
 clients: {count: 2, operations: [{request: read}, {request: write, weight: 2}]}
 faults:
-  - {do: crash, whom: leader, at: 1s, for: 500ms}
+  - {do: crash, target: leader, at: 1s, for: 500ms}
 check: {consistency: linearizable, model: kv}
 `;
 
@@ -145,7 +145,7 @@ describe('a YAML scenario', () => {
   });
 
   it('suggests truncation if the file ends in the middle of a value', () => {
-    const cut = 'name: mine\nfaults:\n  - { do: crash, whom: n1, at: 5';
+    const cut = 'name: mine\nfaults:\n  - { do: crash, target: n1, at: 5';
     expect(() => readYamlScenario(cut, 'mine.yaml')).toThrow(
       expect.objectContaining({ hint: 'the error is at the end of the file; is the file truncated?' }),
     );

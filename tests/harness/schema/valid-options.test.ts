@@ -27,7 +27,10 @@ describe('a scenario', () => {
     [{ options: { minMs: 20 } }, 'options: minMs (20) is above maxMs (10)'],
     [{ options: { minMs: 5 }, nodeOptions: { n1: { maxMs: 2 } } }, 'nodeOptions.n1: minMs (5) is above maxMs (2)'],
     [{ swarm: { options: { acks: ['all', 'one'] } } }, 'swarm.options.acks: expected leader or all'],
-    [{ faults: [{ do: 'upgrade', whom: 'n1', at: 1, options: { acks: 1 } }] }, 'options.acks: expected leader or all'],
+    [
+      { faults: [{ do: 'upgrade', target: 'n1', at: 1, options: { acks: 1 } }] },
+      'options.acks: expected leader or all',
+    ],
   ])('rejects %j', (more, message) => expect(define(more)).toThrow(message));
 
   it('accepts boundary values, and options that would conflict if only one of them were overridden', () => {

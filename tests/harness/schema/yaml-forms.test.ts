@@ -3,7 +3,7 @@ import { readRepro } from '../../../analysis/diagnosis/index.js';
 import { readYamlScenario } from '../../../harness/index.js';
 
 const head = 'name: mine\nsummary: Short.\nprotocol: raft\nnodes: 3\nuntil: 1s\n';
-const crash = 'faults:\n  - &c { do: crash, whom: n1, at: 100ms, for: 50ms }\n';
+const crash = 'faults:\n  - &c { do: crash, target: n1, at: 100ms, for: 50ms }\n';
 const read = (text: string): unknown => readYamlScenario(text, 'f.yaml');
 const errors = (text: string): string => {
   try {
@@ -16,9 +16,9 @@ const errors = (text: string): string => {
 
 describe('handwritten YAML', () => {
   it('supports merge keys', () => {
-    const struck = { do: 'crash', whom: 'n1', at: 100_000, for: 50_000 };
-    expect(read(`${head}${crash}  - { <<: *c, at: 500ms }\n  - { <<: [*c], whom: n2 }\n`)).toMatchObject({
-      faults: [struck, { ...struck, at: 500_000 }, { ...struck, whom: 'n2' }],
+    const struck = { do: 'crash', target: 'n1', at: 100_000, for: 50_000 };
+    expect(read(`${head}${crash}  - { <<: *c, at: 500ms }\n  - { <<: [*c], target: n2 }\n`)).toMatchObject({
+      faults: [struck, { ...struck, at: 500_000 }, { ...struck, target: 'n2' }],
     });
   });
   it.each([
@@ -34,7 +34,7 @@ describe('handwritten YAML', () => {
   it.each([
     [
       'an undefined alias',
-      `${head}${crash}  - { do: crash, whom: n2, at: *other }\n`,
+      `${head}${crash}  - { do: crash, target: n2, at: *other }\n`,
       'f.yaml:8:32: undefined alias *other: no anchor &other precedes it',
     ],
     [
@@ -51,7 +51,7 @@ describe('handwritten YAML', () => {
     ['an unknown tag', head.replace('nodes: 3', 'nodes: !int 3'), 'f.yaml:4:8: unknown tag !int; remove it'],
     [
       'no space after a colon',
-      `${head}faults:\n  - {do:crash, whom: n1, at: 1ms}\n`,
+      `${head}faults:\n  - {do:crash, target: n1, at: 1ms}\n`,
       'f.yaml:7:6: missing space after the colon in "do:crash"',
     ],
     [
@@ -78,7 +78,7 @@ describe('handwritten YAML', () => {
     ],
     [
       'an error in aliased content, reported once',
-      `${head}faults:\n  - &c { do: crash, whom: n1, at: 1parsec }\n  - { <<: *c, whom: n2 }\n`,
+      `${head}faults:\n  - &c { do: crash, target: n1, at: 1parsec }\n  - { <<: *c, target: n2 }\n`,
       'f.yaml:7:35: faults.0.at: expected a duration such as 150ms (units: us, µs, ms, s, m, min, h, d), got "1parsec"',
     ],
   ])('is rejected with its cause: %s', (_, text, message) => expect(errors(text)).toBe(message));

@@ -15,8 +15,8 @@ clients:
 script:
   - { at: 600ms, client: c1, request: write, args: { key: x, value: 1 } }
 faults:
-  - &crash { do: crash, whom: n1, at: 500ms, for: 50ms }
-  - { <<: *crash, whom: n2 }
+  - &crash { do: crash, target: n1, at: 500ms, for: 50ms }
+  - { <<: *crash, target: n2 }
 `;
 /** Returns the parsed scenario, which does not depend on how the YAML is formatted. */
 const understood = (yaml: string): object => ({ ...readYamlScenario(yaml, 'f.yaml'), input: null });
@@ -64,7 +64,7 @@ describe('a scenario parses identically', () => {
     ['with a list over several lines', put('[{ request: read }, ', '[\n    { request: read },\n    ')],
     ['with trailing commas', put('{ request: write }]', '{ request: write, },]')],
     ['without spaces inside braces', put('{ request: read }', '{request: read}')],
-    ['with block mappings', put('- { <<: *crash, whom: n2 }', '- <<: *crash\n    whom: n2')],
+    ['with block mappings', put('- { <<: *crash, target: n2 }', '- <<: *crash\n    target: n2')],
     ['with the alias expanded', put('<<: *crash,', 'do: crash, at: 500ms, for: 50ms,')],
     ['with a renamed anchor', (yaml) => yaml.replaceAll('crash {', 'a-1 {').replace('*crash', '*a-1')],
     ['as JSON', () => JSON.stringify(written(PLAIN))],
@@ -92,7 +92,7 @@ function written(yaml: string): object {
     network: { loss: 0.01 },
     clients: { count: 2, operations: [{ request: 'read' }, { request: 'write' }] },
     script: [{ at: '600ms', client: 'c1', request: 'write', args: { key: 'x', value: 1 } }],
-    faults: ['n1', 'n2'].map((whom) => ({ do: 'crash', whom, at: '500ms', for: '50ms' })),
+    faults: ['n1', 'n2'].map((target) => ({ do: 'crash', target, at: '500ms', for: '50ms' })),
   };
 }
 

@@ -52,7 +52,7 @@ describe('misbehaving protocols', () => {
       'loop in role() while a fault selects its target',
       {
         more: `role: () => { ${LOOP} },`,
-        world: "faults: [{ do: 'crash', whom: 'leader', at: '50ms', for: '10ms' }],",
+        world: "faults: [{ do: 'crash', target: 'leader', at: '50ms', for: '10ms' }],",
       },
       /toy's role is stuck in a loop/,
     ],

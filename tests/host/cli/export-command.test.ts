@@ -46,7 +46,7 @@ it('lists every choice in the repro if the trace had overrides', async () => {
     version: 1,
     scenario: 'bully/coordinator-crash',
     seed: '1',
-    others: 'dull',
+    others: 'default',
   };
   place.write('dull.json', JSON.stringify(dull));
   await place.run(['replay', 'dull.json', '--trace', 'dull.jsonl']);

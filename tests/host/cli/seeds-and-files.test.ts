@@ -56,7 +56,7 @@ ${more}`;
     expect(await place.refusal(['run', `${name}.ts`])).toMatch(message);
   });
   it('must name nodes that exist', async () => {
-    place.write('whom.yaml', `${yaml}faults:\n  - {do: crash, whom: n9, at: 10ms}\n`);
-    expect(await place.refusal(['run', 'whom.yaml'])).toMatch(/whom\.yaml:7:23: .*"n9"/);
+    place.write('target.yaml', `${yaml}faults:\n  - {do: crash, target: n9, at: 10ms}\n`);
+    expect(await place.refusal(['run', 'target.yaml'])).toMatch(/target\.yaml:7:25: .*"n9"/);
   });
 });

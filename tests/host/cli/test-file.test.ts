@@ -10,7 +10,7 @@ const repro: Repro = {
   scenario: 'raft/calm',
   seed: `it's`,
   settings: { 'network.loss': '0.1' },
-  plan: { nodes: 3, until: 2_000_000, faults: [{ do: 'crash', whom: 'n1', at: 500_000 }] },
+  plan: { nodes: 3, until: 2_000_000, faults: [{ do: 'crash', target: 'n1', at: 500_000 }] },
   digest: '0123456789abcdef',
 };
 

@@ -20,9 +20,9 @@ export function stackRunner(stack: string) {
     nodes: ['server', 'a', 'b'],
     until: '3s',
     faults: [
-      { do: 'crash', whom: 'server', scope: 'process', at: '500ms', for: '300ms' },
+      { do: 'crash', target: 'server', scope: 'process', at: '500ms', for: '300ms' },
       { do: 'partition', shape: { isolate: 'a' }, at: '1200ms', for: '400ms' },
-      { do: 'crash', whom: 'server', scope: 'machine', at: '1900ms', for: '300ms' },
+      { do: 'crash', target: 'server', scope: 'machine', at: '1900ms', for: '300ms' },
     ],
   });
   return (options: Partial<RunOptions> = {}) => inMacrotask(() => runScenario(scenario, { seed: '1', ...options }));

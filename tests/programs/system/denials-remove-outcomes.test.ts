@@ -38,7 +38,7 @@ function programOf(calls: readonly Call[]): string {
 }
 
 const SET_UP_CALLS = 3;
-const kill = { do: 'crash', scope: 'process', whom: 'n1', for: ms(1) } as const;
+const kill = { do: 'crash', scope: 'process', target: 'n1', for: ms(1) } as const;
 
 /** Kills the process before each of its system calls, at times between them, and after all of them. */
 function killsFor(calls: readonly Call[]): Fault[] {

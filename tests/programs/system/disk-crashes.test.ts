@@ -13,7 +13,7 @@ function runSeeds(program: string, count: number, setup: Setup): Promise<Scenari
 }
 
 function crashes(timesMs: number[], more: object = {}): Fault[] {
-  return timesMs.map((ms) => ({ do: 'crash', whom: 'all', scope: 'machine', at: ms * 1000, for: 1000, ...more }));
+  return timesMs.map((ms) => ({ do: 'crash', target: 'all', scope: 'machine', at: ms * 1000, for: 1000, ...more }));
 }
 
 /** Each of the programs below prints `acknowledged N` once N must be durable, and `recovered N` when it starts. */
@@ -249,7 +249,7 @@ describe('a power failure', () => {
 
 describe('disk faults', () => {
   const damaged = (how: 'corrupt' | 'unreadable' | 'misdirected', field = 'f'): Setup => ({
-    faults: [{ do: 'disk', whom: 'all', how, field, at: 1000 }, ...crashes([100])],
+    faults: [{ do: 'disk', target: 'all', how, field, at: 1000 }, ...crashes([100])],
   });
 
   test('a wiped disk is empty', async () => {
@@ -278,7 +278,7 @@ describe('disk faults', () => {
       const append = () => { try { fs.appendFileSync('new', page); console.log('ok'); } catch (error) { console.log(error.code); } };
       fs.writeFileSync('old', page);
       setTimeout(() => { ${cleanUp}; append(); append(); }, 10)`;
-    const faults: Fault[] = [{ do: 'disk', whom: 'all', how: 'full', at: 1000 }];
+    const faults: Fault[] = [{ do: 'disk', target: 'all', how: 'full', at: 1000 }];
     expect(await outcomes('"old"', change, { faults }, 1)).toEqual([expected]);
   });
 
@@ -288,7 +288,7 @@ describe('disk faults', () => {
       const append = () => fs.writeSync(fd, 'x', 3);
       setTimeout(() => [append, () => fs.mkdirSync('/tmp/d'), () => fs.writeSync(fd, 'x', 0)].forEach(attempt), 10);
       setTimeout(() => attempt(append), 30)`;
-    const faults: Fault[] = [{ do: 'disk', whom: 'all', how: 'full', at: 1000, for: 20_000 }];
+    const faults: Fault[] = [{ do: 'disk', target: 'all', how: 'full', at: 1000, for: 20_000 }];
     expect(await outcomes('"old"', change, { faults }, 1)).toEqual(['ENOSPC | ENOSPC | ok | ok']);
   });
 });

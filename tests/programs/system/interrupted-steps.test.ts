@@ -9,7 +9,7 @@ import { fuzzSeed } from '../../../analysis/search/index.js';
 import { printed, runPrograms, scenarioOf, type Setup } from '../programs.js';
 
 const crashAt = (when: Trigger, more: object = {}): Fault =>
-  ({ do: 'crash', whom: 'subject', scope: 'process', when, for: ms(10), ...more }) as Fault;
+  ({ do: 'crash', target: 'subject', scope: 'process', when, for: ms(10), ...more }) as Fault;
 
 const linesWith = (start: string, run: ScenarioRun): string[] =>
   printed(run).flatMap((line) => (line.startsWith(start) ? line.slice(start.length).replace(/, at .*/, '') : []));
@@ -147,14 +147,14 @@ describe('a crash at a system call', () => {
       memory: () => null,
       afterStep: (_, { up, volatile }) => (up && !('isReady' in volatile) ? 'not ready' : null),
     });
-    const faults = [{ do: 'restart', whom: 'subject', when: { systemCall: 'write' }, times: 4 } as const];
+    const faults = [{ do: 'restart', target: 'subject', when: { systemCall: 'write' }, times: 4 } as const];
     const run = await runPrograms(program, { define: { invariants: [isReady] }, faults });
     expect([run.violations, run.result.strikes, linesWith('up', run)]).toEqual([[], [4], ['']]);
   });
 
   test.each([
     ['is delayed', { faults: [crashAt({ systemCall: 'write' }, { after: 1 })] }],
-    ['aims at another node', { faults: [crashAt({ systemCall: 'write', node: 'n2' }, { whom: 'n1' })] }],
+    ['aims at another node', { faults: [crashAt({ systemCall: 'write', node: 'n2' }, { target: 'n1' })] }],
     ['would leave no majority', { survivable: true, faults: [crashAt({ systemCall: 'write' })] }],
   ])('lets the step finish if it %s', async (_, setup) => {
     const run = await runPrograms(`require('fs').writeFileSync('a', 'x'); console.log('done')`, { nodes: 2, ...setup });

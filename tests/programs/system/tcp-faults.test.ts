@@ -10,7 +10,7 @@ const CONNECT = "const socket = watch(net.connect(80, 'server'));";
 const partition = (at: string, duration?: string) =>
   ({ at, do: 'partition', shape: { isolate: 'server' }, ...(duration && { for: duration }) }) as Faults[number];
 const crash = (scope: 'process' | 'machine', duration?: string) =>
-  ({ at: '1s', do: 'crash', whom: 'server', scope, ...(duration && { for: duration }) }) as Faults[number];
+  ({ at: '1s', do: 'crash', target: 'server', scope, ...(duration && { for: duration }) }) as Faults[number];
 
 /** Returns the times between the packets with a label that the client has sent. */
 function gapsMs(run: Parameters<typeof sent>[0], label: string): number[] {
@@ -186,7 +186,7 @@ describe('TCP without acknowledgements', () => {
     ['a link that loses everything', link({ loss: 1 }), ['12s read ETIMEDOUT']],
     ['a partition that ends before the last probe', partition('1s', '10s'), []],
     ['a link that loses some packets', link({ loss: 0.1 }), []],
-    ['a pause', { at: '1s', do: 'pause', whom: 'server' } as Faults[number], []],
+    ['a pause', { at: '1s', do: 'pause', target: 'server' } as Faults[number], []],
   ])('keep-alive in %s', async (_, fault, expected) => {
     const client = `${CONNECT} socket.setKeepAlive(true, 2000);`;
     expect(printed(await runPair(SINK, client, { faults: [fault], until: '60s' }))).toEqual(expected);
@@ -204,7 +204,7 @@ describe('the kernel of a paused process', () => {
   test('completes handshakes, acknowledges, and returns all the data in one read', async () => {
     const client = `${CONNECT} socket.on('connect', () => log('connected'));
       for (const ms of [100, 200, 300]) setTimeout(() => socket.write('x'), ms);`;
-    const faults: Faults = [{ at: '10ms', for: '2s', do: 'pause', whom: 'server' }];
+    const faults: Faults = [{ at: '10ms', for: '2s', do: 'pause', target: 'server' }];
     const run = await runPair(SINK, client, { faults });
     expect(printed(run)).toEqual(['0s connected', '2s data xxx']);
     expect(labelsSent(run)).toEqual(['SYN', 'SYN-ACK', 'handshake ACK', 'data', 'data', 'data']);
@@ -263,7 +263,7 @@ describe('a crash of the server', () => {
     ['process', ['1s read ECONNRESET']],
     ['machine', []],
   ] as const)('of scope %s causes %j if the kernel had acknowledged data for a paused process', async (scope, seen) => {
-    const faults: Faults = [{ at: '100ms', do: 'pause', whom: 'server' }, crash(scope, '1s')];
+    const faults: Faults = [{ at: '100ms', do: 'pause', target: 'server' }, crash(scope, '1s')];
     const client = `${CONNECT} setTimeout(() => socket.write('x'), 500);`;
     expect(printed(await runPair(SINK, client, { faults }))).toEqual(seen);
   });
@@ -323,14 +323,14 @@ describe('a stream under loss, duplication, reordering, partitions and pauses', 
       pause: fc.record({
         at: fc.nat(500),
         duration: fc.integer({ min: 1, max: 900 }),
-        whom: fc.constantFrom('server', 'client'),
+        target: fc.constantFrom('server', 'client'),
       }),
       seed: fc.nat(),
     };
     const property = fc.property(fc.record(inputs), async ({ up, down, loss, duplicate, cuts, pause, seed }) => {
       const faults = [
         { at: '0s', for: '5s', do: 'link', rule: { loss, duplicate } },
-        { at: `${pause.at}ms`, for: `${pause.duration}ms`, do: 'pause', whom: pause.whom },
+        { at: `${pause.at}ms`, for: `${pause.duration}ms`, do: 'pause', target: pause.target },
         ...cuts.map(({ at, duration, isOneWay }) => ({
           ...partition(`${at}ms`, `${duration}ms`),
           ...(isOneWay && { shape: { from: 'server', to: 'client' } }),

@@ -101,7 +101,7 @@ describe.skipIf(lacksGo)('goroutines', () => {
     'lose an update between two %s operations, but not with default choices',
     async (name) => {
       expect((await probe(GO_NODE, times(30, name))).answers).toEqual(expect.arrayContaining([3, 4]));
-      expect((await probe(GO_NODE, times(30, name), { choices: { missing: 'dull' } })).answers).toEqual(
+      expect((await probe(GO_NODE, times(30, name), { choices: { missing: 'default' } })).answers).toEqual(
         Array(30).fill(4),
       );
     },
@@ -117,27 +117,27 @@ describe.skipIf(lacksGo)('goroutines', () => {
   });
 
   it('may poll, and may wait for signals', async () => {
-    const { answers } = await probe(GO_NODE, ['signal', 'poll', 'timeout'], { choices: { missing: 'dull' } });
+    const { answers } = await probe(GO_NODE, ['signal', 'poll', 'timeout'], { choices: { missing: 'default' } });
     expect(answers).toEqual(['listening', 'done', 2]);
   });
 
   it('park outside their lock if they spin, and share one timer', async () => {
-    const { answers, run } = await probe(GO_NODE, ['spinners'], { choices: { missing: 'dull' } });
+    const { answers, run } = await probe(GO_NODE, ['spinners'], { choices: { missing: 'default' } });
     expect(answers).toEqual([0]);
     // The timer fires every 10 ms for two seconds.
     expect(run().result.events).toBeLessThan(250);
   });
 
   it('are not taken for spinners in a long loop, which takes 10 ms for every 10,000 points', async () => {
-    expect((await probe(GO_NODE, ['long-loop'], { choices: { missing: 'dull' } })).answers).toEqual([[90, true]]);
+    expect((await probe(GO_NODE, ['long-loop'], { choices: { missing: 'default' } })).answers).toEqual([[90, true]]);
   });
 
   it('are not taken for spinners if they count with a float64', async () => {
-    expect((await probe(GO_NODE, ['float-loop'], { choices: { missing: 'dull' } })).answers).toEqual([30]);
+    expect((await probe(GO_NODE, ['float-loop'], { choices: { missing: 'default' } })).answers).toEqual([30]);
   });
 
   it('never get the same reading of the clock twice, and may count their readings', async () => {
-    const { answers, run } = await probe(GO_NODE, ['readings', 'fast-ticker'], { choices: { missing: 'dull' } });
+    const { answers, run } = await probe(GO_NODE, ['readings', 'fast-ticker'], { choices: { missing: 'default' } });
     expect(answers).toEqual([0, 'done']);
     expect(run().result.events).toBeLessThan(100);
   });
@@ -145,7 +145,7 @@ describe.skipIf(lacksGo)('goroutines', () => {
   it('spin if they only watch a duration grow', async () => {
     const readings = vi.spyOn(ClockReadings.prototype, 'take');
     onTestFinished(() => readings.mockRestore());
-    expect((await probe(GO_NODE, ['stopwatch'], { choices: { missing: 'dull' } })).answers).toEqual(['done']);
+    expect((await probe(GO_NODE, ['stopwatch'], { choices: { missing: 'default' } })).answers).toEqual(['done']);
     // Each of the two loops takes 1,024 readings to recognize. Unrecognized, they would make 10,000 in each slice.
     expect(readings.mock.calls.length).toBeLessThan(5_000);
   });
@@ -174,7 +174,7 @@ describe.skipIf(lacksGo)('goroutines', () => {
       request: 'echo',
       args: ['started'],
     }));
-    const { answers } = await probe(GO_NODE, [''], { choices: { missing: 'dull' } }, { nodes: 2, script });
+    const { answers } = await probe(GO_NODE, [''], { choices: { missing: 'default' } }, { nodes: 2, script });
     expect(new Set(answers).size).toBe(2);
   });
 

@@ -70,7 +70,7 @@ describe.skipIf(lacksGo)('the goroutines at the end of a run', () => {
   });
 
   it('come with a note on a late init only if a short timer precedes it', async () => {
-    const defaults = { choices: { missing: 'dull' } } as const;
+    const defaults = { choices: { missing: 'default' } } as const;
     expect(notChecked(await run({ TICK: '100ms' }, defaults))).toEqual(['data races', 'a late init']);
     expect(notChecked(await run({ TICK: '1s' }, defaults))).toEqual(['data races']);
   });

@@ -54,7 +54,7 @@ it.each([1, 8])('a retry after a crash is not executed again (checkpointAfter %i
     script: [{ at: ms(100), client: 'c1', request: 'append', args: { key: 'x', value: 1 } }],
     faults: [
       { do: 'link', from: 'n1', to: 'c1', rule: { loss: 1 }, at: ms(50), for: ms(100) },
-      { do: 'crash', whom: 'n1', at: ms(150), for: ms(10) },
+      { do: 'crash', target: 'n1', at: ms(150), for: ms(10) },
     ],
   });
   expect(readPage(finalState(simulation), ROOT).entries).toEqual([{ key: 'x', value: [1] }]);

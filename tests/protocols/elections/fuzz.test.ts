@@ -37,17 +37,23 @@ function crashes(seed: number): Fault[] {
   const every = ms(60 + ((seed * 37) % 400));
   const lasts = ms(5 + ((seed * 53) % 350));
   const faults: Fault[] = [
-    { do: 'crash', whom: { random: 1 + (seed % 3) }, at: ms(50), for: lasts, every, times: 12 },
-    { do: 'crash', whom: 'leader', at: ms(333), for: ms(1 + ((seed * 29) % 120)), every: every + ms(91), times: 6 },
+    { do: 'crash', target: { random: 1 + (seed % 3) }, at: ms(50), for: lasts, every, times: 12 },
+    { do: 'crash', target: 'leader', at: ms(333), for: ms(1 + ((seed * 29) % 120)), every: every + ms(91), times: 6 },
   ];
-  if (seed % 4 === 0) faults.push({ do: 'crash', whom: { random: 1 }, at: ms(1500 + (seed % 997)) });
+  if (seed % 4 === 0) faults.push({ do: 'crash', target: { random: 1 }, at: ms(1500 + (seed % 997)) });
   if (seed % 5 === 1) {
-    faults.push({ do: 'crash', whom: 'n4', when: { sent: 'Halt', nth: 1 + (seed % 7) }, for: ms(seed % 40), times: 3 });
+    faults.push({
+      do: 'crash',
+      target: 'n4',
+      when: { sent: 'Halt', nth: 1 + (seed % 7) },
+      for: ms(seed % 40),
+      times: 3,
+    });
   }
   if (seed % 5 === 2) {
     faults.push({
       do: 'crash',
-      whom: 'subject',
+      target: 'subject',
       when: { delivered: 'NewCoordinator', nth: 1 + (seed % 5) },
       for: ms(3),
       times: 3,
@@ -74,7 +80,7 @@ function bullyConfig(seed: number, options: Partial<Bully['options']>, faults: F
               ],
             },
     },
-    faults: faults.filter((fault) => !('whom' in fault) || fault.whom !== 'n4' || seed % 5 >= 1),
+    faults: faults.filter((fault) => !('target' in fault) || fault.target !== 'n4' || seed % 5 >= 1),
     until: seconds(9),
   };
 }
@@ -117,10 +123,10 @@ describe('bully', () => {
 });
 
 const disturbances: Fault[] = [
-  { do: 'pause', whom: { random: 2 }, at: ms(3), for: ms(90), every: ms(70), times: 4 },
-  { do: 'slow', whom: { random: 1 }, processing: { exponential: { mean: ms(20) } }, at: 0, for: seconds(1) },
+  { do: 'pause', target: { random: 2 }, at: ms(3), for: ms(90), every: ms(70), times: 4 },
+  { do: 'slow', target: { random: 1 }, processing: { exponential: { mean: ms(20) } }, at: 0, for: seconds(1) },
   { do: 'link', from: { random: 2 }, rule: { hold: true }, at: ms(20), for: ms(300) },
-  { do: 'clock', whom: { random: 1 }, driftPpm: 100_000, at: ms(10), for: seconds(1) },
+  { do: 'clock', target: { random: 1 }, driftPpm: 100_000, at: ms(10), for: seconds(1) },
 ];
 
 describe('chang-roberts', () => {

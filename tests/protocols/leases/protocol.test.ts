@@ -62,7 +62,7 @@ describe('swarms find no violation', () => {
       network: { latency: { constant: ms(5) } },
       // The node is paused while it works on the first request, with ten more requests waiting.
       script: [...full, add(22, 11, 'a'), add(100, 12, 'a'), add(2000, 13, 'b')],
-      faults: [{ do: 'pause', whom: 'a', when: { mark: 'checked-lease' }, for: ms(6000) }],
+      faults: [{ do: 'pause', target: 'a', when: { mark: 'checked-lease' }, for: ms(6000) }],
     }).run();
     expect(result.violations).toEqual([]);
   });

@@ -113,7 +113,9 @@ describe('a storm fails if', () => {
 });
 
 it('consumers that are permanently down do not violate progress', () => {
-  const { verdict } = run('consumer-crash', { faults: JSON.stringify([{ do: 'crash', whom: ['a', 'b'], at: '1s' }]) });
+  const { verdict } = run('consumer-crash', {
+    faults: JSON.stringify([{ do: 'crash', target: ['a', 'b'], at: '1s' }]),
+  });
   expect(verdict).toBe('ok');
 });
 

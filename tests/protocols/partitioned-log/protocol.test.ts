@@ -67,7 +67,7 @@ describe('a controller that restarts while a partition has no leader', () => {
       'holds an unclean election if that replica is down',
       'n1',
       { uncleanElection: true },
-      [{ do: 'crash', whom: 'n3', at: '500ms' }],
+      [{ do: 'crash', target: 'n3', at: '500ms' }],
     ],
   ] as const)('%s', (_, target, options, more) => {
     const scenario = makeScenario(
@@ -81,7 +81,7 @@ describe('a controller that restarts while a partition has no leader', () => {
         faults: [
           { do: 'partition', shape: { isolate: ['n1', 'n2'] }, at: '100ms', for: '900ms' },
           { do: 'partition', shape: { isolate: 'n3' }, at: '300ms', for: '700ms' },
-          { do: 'crash', whom: 'ctrl', at: '900ms', for: '50ms' },
+          { do: 'crash', target: 'ctrl', at: '900ms', for: '50ms' },
           ...more,
         ],
       },

@@ -191,7 +191,7 @@ describe('bounds', () => {
       ...simulationConfig(named('quorum/stormy'), { seed: '1' }),
       options: { versions: 'dotted', graceMs: 10_000, antiEntropyMs: 10_000, handoffMs: 5_000 },
       clients: { ...clients!, think: { constant: seconds(4) }, stop: seconds(3_580) },
-      faults: [{ do: 'crash', whom: { random: 1 }, at: seconds(5), for: seconds(1), times: 300, every: seconds(11) }],
+      faults: [{ do: 'crash', target: { random: 1 }, at: seconds(5), for: seconds(1), times: 300, every: seconds(11) }],
       until: seconds(3_600),
     });
     expect(simulation.run().ending).toBe('finished');

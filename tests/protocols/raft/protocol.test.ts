@@ -28,18 +28,18 @@ function run(given: SimulationConfig): RunResult {
 const answered = (result: RunResult): number => result.history.filter(({ type }) => type === 'ok').length;
 
 const stormy: readonly Fault[] = [
-  { do: 'crash', whom: 'leader', at: ms(700), for: ms(400), times: 3, every: ms(1_300) },
+  { do: 'crash', target: 'leader', at: ms(700), for: ms(400), times: 3, every: ms(1_300) },
   { do: 'partition', shape: { isolate: { role: 'leader' } }, at: ms(1_200), for: ms(500), times: 2, every: ms(2_000) },
   { do: 'partition', shape: { halves: true }, at: ms(1_900), for: ms(400) },
-  { do: 'pause', whom: 'leader', at: ms(2_600), for: ms(500) },
+  { do: 'pause', target: 'leader', at: ms(2_600), for: ms(500) },
   { do: 'link', from: { random: 1 }, rule: { latency: { uniform: [ms(50), ms(400)] } }, at: ms(3_000), for: ms(800) },
-  { do: 'crash', whom: 'all', at: ms(4_000), for: ms(200) },
+  { do: 'crash', target: 'all', at: ms(4_000), for: ms(200) },
 ];
 
 describe('a follower whose disk is wiped', () => {
   const wipe = (atMs: number): Fault => ({
     do: 'crash',
-    whom: { random: 1, of: 'follower' },
+    target: { random: 1, of: 'follower' },
     disk: 'wiped',
     at: ms(atMs),
     for: ms(100),
@@ -114,7 +114,9 @@ describe('Raft in a simulation', () => {
   });
 
   it('lists survive crashes, snapshots and slow disks', () => {
-    const faults: Fault[] = [{ do: 'crash', whom: { random: 1 }, at: ms(700), for: ms(300), times: 6, every: ms(800) }];
+    const faults: Fault[] = [
+      { do: 'crash', target: { random: 1 }, at: ms(700), for: ms(300), times: 6, every: ms(800) },
+    ];
     const disk = { syncLatency: { uniform: [ms(0.2), ms(5)] as const }, torn: 0.5 };
     const operations = [{ request: 'read' }, { request: 'append' }];
     const clients = { count: 4, keys: 2, operations, think: { exponential: { mean: ms(50) } }, retry: true };
@@ -164,8 +166,8 @@ describe('leader leases', () => {
         })),
       ],
       faults: [
-        { do: 'clock', whom: 'n1', driftPpm: -driftPpm, at: ms(220) },
-        { do: 'clock', whom: ['n2', 'n3'], driftPpm, at: ms(220) },
+        { do: 'clock', target: 'n1', driftPpm: -driftPpm, at: ms(220) },
+        { do: 'clock', target: ['n2', 'n3'], driftPpm, at: ms(220) },
         { do: 'partition', shape: { isolate: 'n1' }, at: ms(290), for: ms(900) },
       ],
       until: seconds(2),
@@ -189,8 +191,8 @@ describe('a damaged disk', () => {
       config('3', {
         disk: {},
         faults: [
-          { do: 'disk', whom: 'n3', how: 'corrupt', at: ms(1_000) },
-          { do: 'crash', whom: 'n3', at: ms(1_500), for: ms(100) },
+          { do: 'disk', target: 'n3', how: 'corrupt', at: ms(1_000) },
+          { do: 'crash', target: 'n3', at: ms(1_500), for: ms(100) },
         ],
       }),
     );

@@ -107,7 +107,7 @@ describe('All Or Nothing', () => {
 
 it.each([
   [{ do: 'partition', shape: { isolate: 'view' }, at: 0 }, /^view has applied only 0 of \d+ events$/],
-  [{ do: 'crash', whom: 'view', at: seconds(1) }, /^view is down/],
+  [{ do: 'crash', target: 'view', at: seconds(1) }, /^view is down/],
 ] as const)('a view that does not catch up is a violation: %o', (fault, message) => {
   const { violations } = runScenario({ ...named('sagas/sold-out'), faults: [fault] }, { seed: '1' });
   expect(violations).toMatchObject([{ property: 'No Saga Is Half Done', message: expect.stringMatching(message) }]);

@@ -41,7 +41,7 @@ describe('the same partition under each defence', () => {
   it('a leader that steps down before another can be elected loses nothing, unless a node pauses', () => {
     const early = { 'options.stepDownMs': '100' };
     expect(lostIn('split-brain/quorum', early)).toBe(0);
-    const frozen = [{ do: 'pause', whom: 'n1', at: seconds(1), for: ms(800) }] as const;
+    const frozen = [{ do: 'pause', target: 'n1', at: seconds(1), for: ms(800) }] as const;
     expect(lostIn('split-brain/quorum', early, frozen)).toBeGreaterThan(7);
     expect(lostIn('split-brain/quorum-and-fencing', early, frozen)).toBe(0);
   });

@@ -121,7 +121,7 @@ it.each([
 });
 
 it('the only survivor of 20 members sends one ping per period', () => {
-  const faults = [{ do: 'crash', whom: { not: 'n1' }, at: 1 }] as const;
+  const faults = [{ do: 'crash', target: { not: 'n1' }, at: 1 }] as const;
   const sent = (until: number) =>
     new Simulation({ protocol: swim, nodes: 20, seed: '1', faults, until }).run().statistics.sent;
   expect(sent(seconds(20)) - sent(seconds(10))).toBe(50);
@@ -133,8 +133,8 @@ it('a restarted node learns of old deaths from its first Ack', () => {
     nodes: 20,
     seed: '1',
     faults: [
-      { do: 'crash', whom: 'n1', at: 1 },
-      { do: 'crash', whom: 'n2', at: seconds(5), for: ms(10) },
+      { do: 'crash', target: 'n1', at: 1 },
+      { do: 'crash', target: 'n2', at: seconds(5), for: ms(10) },
     ],
     until: ms(5_250),
   });

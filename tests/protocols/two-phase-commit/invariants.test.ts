@@ -26,7 +26,7 @@ describe('the properties of atomic commitment', () => {
   it('hold if a crash loses an unsynced decision that no other node has seen', () => {
     const result = run({}, [], {
       disk: { syncLatency: { constant: ms(20) } },
-      faults: [{ do: 'crash', whom: 'subject', when: { mark: 'commit' }, after: ms(5), for: ms(100) }],
+      faults: [{ do: 'crash', target: 'subject', when: { mark: 'commit' }, after: ms(5), for: ms(100) }],
       choices: { overrides: new Map([['disk.survivors n1#1', 0]]) },
     });
     expect(result.marks).toEqual(new Map(Object.entries({ commit: 1, abort: 3 })));
@@ -70,7 +70,7 @@ describe('the properties of atomic commitment', () => {
     });
 
     it('does not apply to runs with failures', () => {
-      const crash = [{ do: 'crash', whom: 'n3', at: ms(5), for: ms(1) }] as const;
+      const crash = [{ do: 'crash', target: 'n3', at: ms(5), for: ms(1) }] as const;
       expect(said(run(mutation, [], { faults: crash }), 'AC4 non-triviality')).toBeUndefined();
       const slow = { latency: { constant: ms(150) } };
       expect(run({}, [], { network: slow }).marks.get('abort')).toBeGreaterThan(0);
@@ -78,7 +78,7 @@ describe('the properties of atomic commitment', () => {
     });
 
     it('is not affected by fast clocks', () => {
-      const faults = [{ do: 'clock', whom: 'all', driftPpm: 900_000, at: 0 }] as const;
+      const faults = [{ do: 'clock', target: 'all', driftPpm: 900_000, at: 0 }] as const;
       for (let latency = 40; latency < 80; latency += 2) {
         const network = { latency: { constant: ms(latency) } };
         expect(run({}, [], { faults, network }).violations).toEqual([]);
@@ -97,7 +97,7 @@ describe('the properties of atomic commitment', () => {
     it('does not apply if failures are not repaired, or were repaired too recently', () => {
       expect(run(deaf, []).violations).toEqual([]);
       expect(run(deaf, [], { options: { repairedAfterMs: 2500 } }).violations).toEqual([]);
-      const down = [{ do: 'crash', whom: 'n2', at: ms(50) }] as const;
+      const down = [{ do: 'crash', target: 'n2', at: ms(50) }] as const;
       expect(run(deaf, [], { options: { repairedAfterMs: 0 }, faults: down }).violations).toEqual([]);
     });
   });

@@ -27,7 +27,7 @@ function failing(runs: number, config: Partial<SimulationConfig> & { options?: P
 
 /** The coordinator crashes after the first Commit is delivered and before the others are. */
 const COORDINATOR_CRASH: readonly Fault[] = [
-  { do: 'crash', whom: 'n1', when: { delivered: 'Commit' }, for: seconds(2) },
+  { do: 'crash', target: 'n1', when: { delivered: 'Commit' }, for: seconds(2) },
 ];
 
 describe('the coordinator crashes while sending its decision', () => {
@@ -98,7 +98,7 @@ describe('planted bugs', () => {
 
 describe('the correct protocol has no violations under any fault that its model allows', () => {
   const chaos: Fault[] = [
-    { do: 'crash', whom: { random: 1 }, at: ms(300), every: ms(430), times: 6, for: ms(250) },
+    { do: 'crash', target: { random: 1 }, at: ms(300), every: ms(430), times: 6, for: ms(250) },
     { do: 'partition', shape: { halves: true }, at: ms(450), every: ms(610), times: 4, for: ms(330) },
     { do: 'link', rule: { loss: 0.1 }, at: ms(100), for: ms(2800) },
   ];

@@ -386,7 +386,7 @@ describe('cost of a fault-free request', () => {
       network: { latency: { constant: ms(10) } },
       options: { electionTimeoutMsMin: 900, electionTimeoutMsMax: 900 },
       nodeOptions: { n2: { electionTimeoutMsMin: 300, electionTimeoutMsMax: 300 } },
-      faults: [{ do: 'crash', whom: 'n1', at: ms(200) }],
+      faults: [{ do: 'crash', target: 'n1', at: ms(200) }],
       trace: 'events',
     }).run();
     const events = [...result.trace!.events()];

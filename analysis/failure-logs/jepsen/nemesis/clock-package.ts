@@ -1,4 +1,3 @@
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Value } from '../../../../engine/history.js';
 import { US_PER_MS, US_PER_SECOND } from '../../../../engine/time.js';
 import {
@@ -63,7 +62,7 @@ export class ClockPackage implements NemesisPackage {
 }
 
 function jump(node: string, ms: number): FaultAction {
-  return targeted({ do: 'clock', target: node, jump: `${ms} ms` });
+  return { do: 'clock', target: node, jump: `${ms} ms` };
 }
 
 function isStrobe(change: Value): change is Strobe {

@@ -1,4 +1,5 @@
 import type { Value } from '../../../../engine/history.js';
+import { withTargetKey } from '../../../../engine/faults/earlier-key.js';
 
 /** Parses a Jepsen map from node names to nemesis actions or results. Returns undefined for any other value. */
 export function perNode(value: Value): ReadonlyMap<string, Value> | undefined {
@@ -28,7 +29,9 @@ const NODE_NAME = /^(?=.*[\d.])[\w.:-]+$/;
  * description. Returns undefined for events written by Jepsen.
  */
 export function ownFault(value: Value): Value | undefined {
-  return typeof value === 'object' && value !== null && 'says' in value ? (value['fault'] ?? null) : undefined;
+  return typeof value === 'object' && value !== null && 'says' in value
+    ? withTargetKey(value['fault'] ?? null)
+    : undefined;
 }
 
 /** Matches the result of an operation that ends all partitions. */

@@ -1,5 +1,4 @@
 import { getOrInsert } from '../../../../base/maps.js';
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { FaultSchedule, TimedFault } from './fault-schedule.js';
 
 export type Interruption = 'crash' | 'pause';
@@ -26,7 +25,7 @@ export class NodeStates {
     // A paused process can be killed, and its successor is not paused.
     if (kind === 'crash') this.end('pause', node, () => true, time);
     const { causes } = getOrInsert(this.active[kind], node, () => ({
-      fault: this.schedule.begin(targeted({ do: kind, target: node }), time),
+      fault: this.schedule.begin({ do: kind, target: node }, time),
       causes: new Set<string>(),
     }));
     const isNew = !causes.has(cause);

@@ -1,6 +1,5 @@
 import type { Client } from '../../../../engine/clients/open-operation.js';
 import { CALL, CALL_DESCRIPTIONS } from '../../../../engine/events/events.js';
-import { targeted } from '../../../../engine/faults/target-key.js';
 import {
   choiceKey,
   seconds,
@@ -153,7 +152,7 @@ class Follower {
       case 'client-timeout':
         return this.act({ do: 'give-up', client: step.client });
       case 'crash':
-        return this.act(targeted({ do: 'crash', target: step.node }));
+        return this.act({ do: 'crash', target: step.node });
       case 'restart':
         return this.restart(step.node);
       case 'reset':
@@ -254,7 +253,7 @@ class Follower {
     const peers = this.simulation.world.nodes.filter(({ id }) => id !== node);
     for (const { id } of peers) if (this.simulation.link(node, id).connected !== null) this.close(node, id);
     // Unlike `restart`, this does not crash a running node, so the earlier crash remains a necessary part of the repro.
-    this.act(targeted({ do: 'start', target: node }));
+    this.act({ do: 'start', target: node });
   }
 
   private close(a: string, b: string): void {

@@ -1,4 +1,3 @@
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Distribution, Fault, FaultFamily, Micros, NodeSelector } from '../../../../engine/index.js';
 import { DEFAULT_LATENCY } from '../../../../engine/network/links.js';
 import { US_PER_MS } from '../../../../engine/time.js';
@@ -82,7 +81,5 @@ function disturbance(draws: SeededDraws, at: Micros, lasts: Micros, allowed: rea
     return [{ do: 'partition', shape: { isolate: 'leader' }, for: Math.floor(every * away), ...recurring }];
   }
   const target: NodeSelector = draws.chance('restarts leader', 0.5) ? 'leader' : { random: 1 };
-  return [
-    targeted({ do: 'crash', target, for: Math.floor(every * draws.pick('restarts after', [0.01, 0.5])), ...recurring }),
-  ];
+  return [{ do: 'crash', target, for: Math.floor(every * draws.pick('restarts after', [0.01, 0.5])), ...recurring }];
 }

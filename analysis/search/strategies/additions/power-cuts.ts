@@ -1,4 +1,3 @@
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { DiskConfig, Fault, Micros, NodeSelector } from '../../../../engine/index.js';
 import { US_PER_MS } from '../../../../engine/time.js';
 import type { SeededDraws } from '../../../../harness/search-entry.js';
@@ -17,16 +16,14 @@ const SOON_MS_MAX = 10;
 export function powerCuts(draws: SeededDraws, marks: readonly string[], until: Micros): readonly Fault[] {
   const wanted = marks.filter((mark) => draws.chance(`power ${mark}`, 0.5));
   const targets: readonly NodeSelector[] = ['subject', 'all', { random: 1, of: { not: 'subject' } }];
-  return wanted.map((mark) =>
-    targeted({
-      do: 'crash',
-      target: draws.pick(`power of ${mark}`, targets),
-      when: { mark, from: Math.floor(draws.unit(`power from ${mark}`) * 0.4 * until) },
-      after: draws.integer(`power after ${mark}`, 0, SOON_MS_MAX) * US_PER_MS,
-      for: draws.pick(`power for ${mark}`, [5, 50, 300]) * US_PER_MS,
-      times: draws.integer(`power times ${mark}`, 1, CUTS_MAX),
-    }),
-  );
+  return wanted.map((mark) => ({
+    do: 'crash',
+    target: draws.pick(`power of ${mark}`, targets),
+    when: { mark, from: Math.floor(draws.unit(`power from ${mark}`) * 0.4 * until) },
+    after: draws.integer(`power after ${mark}`, 0, SOON_MS_MAX) * US_PER_MS,
+    for: draws.pick(`power for ${mark}`, [5, 50, 300]) * US_PER_MS,
+    times: draws.integer(`power times ${mark}`, 1, CUTS_MAX),
+  }));
 }
 
 /** Returns disk settings with delayed syncs and torn writes, so that a power cut can interrupt a write. */

@@ -1,4 +1,3 @@
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Distribution, Fault, Micros } from '../../../../engine/index.js';
 import { FEW_NODES } from '../../../../harness/search-entry.js';
 import { withTail } from '../additions/late-messages.js';
@@ -62,7 +61,7 @@ function periodicRestarts({ random, nodes, begin, end, roundTrip }: WindowFrame,
     const times = Math.min(PERIODS_MAX, Math.floor((end - begin - downtime) / every));
     return times < 1
       ? []
-      : [targeted({ do: 'crash', target, at: begin + random.integer(1, every), for: downtime, every, times })];
+      : [{ do: 'crash', target, at: begin + random.integer(1, every), for: downtime, every, times }];
   });
 }
 
@@ -93,11 +92,8 @@ function quickRestarts(frame: WindowFrame, delayMax: Micros): Fault[] {
     const after = random.logUniform(roundTrip / 100, roundTrip / 2);
     const until = Math.min(at + 2 * gap, end - after - downtime);
     if (until < at) return [];
-    if (event === null)
-      return [targeted({ do: 'crash', target: victim.node ?? random.pick(nodes), at, for: downtime })];
-    return [
-      targeted({ do: 'crash', target: 'subject', when: { ...event, from: at, until }, after, for: downtime, times: 3 }),
-    ];
+    if (event === null) return [{ do: 'crash', target: victim.node ?? random.pick(nodes), at, for: downtime }];
+    return [{ do: 'crash', target: 'subject', when: { ...event, from: at, until }, after, for: downtime, times: 3 }];
   });
 }
 

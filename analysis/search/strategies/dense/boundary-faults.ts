@@ -1,5 +1,4 @@
 import { together } from '../moves/move.js';
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Action, Fault, FaultFamily, LinkRule, Trigger, NodeSelector } from '../../../../engine/index.js';
 import { ANY_MESSAGE } from '../../../../engine/programs/operating-system.js';
 import { REQUEST_PREFIX } from '../../../../engine/protocol/runtime.js';
@@ -90,8 +89,8 @@ class CallRules implements RuleSource {
       ],
       [ifAllowed(frame, 'partition', 2), [{ do: 'partition', shape: { groups: [caller, callee] } }, duration]],
       [ifAllowed(frame, 'partition', 0.7), [{ do: 'partition', shape: { from: callee, to: caller } }, duration]],
-      [ifAllowed(frame, 'crash', 1.5), [targeted({ do: 'crash', target: node }), random.pick([instant, duration])]],
-      [ifAllowed(frame, 'pause', 1), [targeted({ do: 'pause', target: node }), duration]],
+      [ifAllowed(frame, 'crash', 1.5), [{ do: 'crash', target: node }, random.pick([instant, duration])]],
+      [ifAllowed(frame, 'pause', 1), [{ do: 'pause', target: node }, duration]],
     ]);
     return { duration: lasts, parts: together(action) };
   }

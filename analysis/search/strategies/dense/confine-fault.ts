@@ -1,5 +1,4 @@
 import { selectorOf } from '../../../../engine/selectors/node-selector.js';
-import { hasTarget, targetOf, targeted } from '../../../../engine/faults/target-key.js';
 import type { Fault, PartitionShape, NodeSelector } from '../../../../engine/index.js';
 import { qualified } from '../../../../engine/protocol/system-layout.js';
 import type { WindowFrame } from './window.js';
@@ -14,7 +13,7 @@ import type { WindowFrame } from './window.js';
 export function confinedTo(frame: WindowFrame, copy: string, hasPeers: boolean, fault: Fault): Fault {
   const scope = new CopyScope(frame, copy);
   const when = fault.when && { when: { ...fault.when, node: copy } };
-  if (hasTarget(fault)) return targeted({ ...fault, ...when, target: scope.confined(targetOf(fault)) });
+  if ('target' in fault) return { ...fault, ...when, target: scope.confined(fault.target) };
   if (fault.do === 'partition')
     return { ...fault, ...when, shape: hasPeers ? scope.inside(fault.shape) : scope.fromOthers(fault.shape) };
   if (fault.do !== 'link' && fault.do !== 'reset') return fault;

@@ -1,4 +1,3 @@
-import { targetOf, targeted } from '../../../../engine/faults/target-key.js';
 import type { Fault, NodeSelector, Trigger } from '../../../../engine/index.js';
 import { protocolOfNode } from '../../../../engine/layout/parts-of.js';
 import { ANY_SYSTEM_CALL, SYSTEM_CALLS } from '../../../../engine/programs/system-calls.js';
@@ -23,7 +22,7 @@ export function withInterruptingCrashes(draws: SeededDraws, frame: WindowFrame, 
   return faults.map((fault, i) => {
     if (!isWanted || fault.do !== 'crash' || fault.for === undefined || fault.every !== undefined) return fault;
     const { at = 0, when, after: _, ...crash } = fault;
-    const aim = aimOf(targetOf(fault), when);
+    const aim = aimOf(fault.target, when);
     if (aim === null || !runsPrograms(frame, aim.node)) return fault;
     if (!draws.chance(`interrupt ${i}`, INTERRUPTING.crashes)) return fault;
     const nth = draws.integer(`interrupt nth ${i}`, 1, draws.pick(`interrupt nth max ${i}`, NTH_MAX));
@@ -32,11 +31,11 @@ export function withInterruptingCrashes(draws: SeededDraws, frame: WindowFrame, 
     const from = Math.min(until, draws.chance(`interrupt early ${i}`, 0.2) ? frame.begin : (when?.from ?? at));
     const systemCall = draws.pick(`interrupt call ${i}`, AWAITED);
     const { target, node } = aim;
-    return targeted({
+    return {
       ...crash,
       target,
       when: { systemCall, ...(node && { node }), ...(nth > 1 && { nth }), from, until },
-    });
+    };
   });
 }
 

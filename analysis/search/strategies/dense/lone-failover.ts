@@ -1,4 +1,3 @@
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Fault } from '../../../../engine/index.js';
 import type { SeededDraws } from '../../../../harness/search-entry.js';
 import { drawDuration } from './disturbances.js';
@@ -17,7 +16,7 @@ export function loneFailover(draws: SeededDraws, frame: WindowFrame): Fault[] | 
   const lag = Math.ceil((end - begin) * (0.2 + 0.3 * random.unit()));
   const from = begin + Math.floor((end - begin) * 0.3 * random.unit());
   const lasts = Math.max(1, Math.min(drawDuration(frame), end - from - lag));
-  const failover = targeted({ do: 'failover', target: 'primary', for: lasts });
+  const failover: Fault = { do: 'failover', target: 'primary', for: lasts };
   const period = { at: from, for: lag + lasts };
   const delays: Fault[] = [
     { do: 'link', from: 'primary', to: 'standby', rule: { hold: true }, ...period },

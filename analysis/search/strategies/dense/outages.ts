@@ -1,5 +1,4 @@
 import { preparationEnd } from '../../../../engine/clients/client-phase.js';
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Action, Fault, Micros } from '../../../../engine/index.js';
 import { faultPeriodOf, slowestRoundTrip, type PlanRandom, type Scenario } from '../../../../harness/search-entry.js';
 import { ifAllowed } from '../frame.js';
@@ -33,8 +32,8 @@ export function drawOutageWindow(random: PlanRandom, scenario: Scenario): FaultW
 export function outages(frame: WindowFrame): Fault[] {
   const { random, nodes, begin, end, longest } = frame;
   const outageOf = random.weighted<(node: string) => Action>([
-    [ifAllowed(frame, 'crash', 6), (target) => targeted({ do: 'crash', target })],
-    [ifAllowed(frame, 'pause', 1), (target) => targeted({ do: 'pause', target })],
+    [ifAllowed(frame, 'crash', 6), (target) => ({ do: 'crash', target })],
+    [ifAllowed(frame, 'pause', 1), (target) => ({ do: 'pause', target })],
     [ifAllowed(frame, 'partition', 1.5), (isolate) => ({ do: 'partition', shape: { isolate } })],
     // The node's requests take effect, but it learns of that only much later.
     [ifAllowed(frame, 'link', 2), (to) => ({ do: 'link', to, rule: { hold: true } })],

@@ -1,5 +1,4 @@
 import { kindOf, type FaultKindName } from '../../../../engine/faults/fault.js';
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Action, Fault } from '../../../../engine/index.js';
 import type { Frame } from '../frame.js';
 import { together, type Move, type Pattern, type Site } from './move.js';
@@ -13,7 +12,7 @@ export function moveOfKind(name: FaultKindName): Move {
       const { random, labels: types, workTime } = frame;
       const target = name === 'failover' ? 'primary' : site.target;
       const fields = kind.draw!({ random, target, types, workTime });
-      const action = { do: name, ...('begin' in kind && targeted({ target })), ...fields } as Action;
+      const action = { do: name, ...('begin' in kind && { target }), ...fields } as Action;
       return together(withBareMajority(frame, action));
     },
   };
@@ -32,8 +31,8 @@ function withBareMajority({ random, nodes }: Frame, action: Action): Action {
 /** A `restart` would also end the scenario's own outages, and a very short crash does not. */
 export function restart({ target }: Site, { scenario }: Frame): Pattern {
   const mayEndOwnFault = scenario.faults?.some(isUndoneByRestart) === true;
-  if (!mayEndOwnFault) return together(targeted({ do: 'restart', target }));
-  return () => [{ action: targeted({ do: 'crash', target }), offset: 0, lasts: 1 }];
+  if (!mayEndOwnFault) return together({ do: 'restart', target });
+  return () => [{ action: { do: 'crash', target }, offset: 0, lasts: 1 }];
 }
 
 function isUndoneByRestart(fault: Fault): boolean {

@@ -1,6 +1,5 @@
 // The moves in which messages arrive after the situation in which they were sent.
 import { definedFields } from '../../../../base/maps.js';
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Action, Micros, NodeSelector } from '../../../../engine/index.js';
 import { DEFAULT_LATENCY } from '../../../../engine/network/links.js';
 import { nodeKindOf } from '../../../../engine/protocol/node-kind.js';
@@ -87,7 +86,7 @@ export function leaveBehind({ target }: Pick<Site, 'target'>, frame: Frame): Pat
   const absence = slowness + fractionOf(timeout, 1.3, 2.2);
   const shift = absence + fractionOf(slowness, 0, 0.5);
   const slowLink = { from: target, to: { random: 1, of: others } };
-  const pause = targeted({ do: 'pause', target });
+  const pause: Action = { do: 'pause', target };
   if (!allowed.families.includes('link')) {
     // TCP retransmits what a partition has dropped, which is the only other way to make a message late.
     const partitions: Part[] = [
@@ -104,7 +103,7 @@ export function leaveBehind({ target }: Pick<Site, 'target'>, frame: Frame): Pat
   const absent = random.weighted<Action>([
     [ifAllowed(frame, 'pause', 6), pause],
     [1.5, { do: 'link', from: target, to: others, rule: { hold: true } }],
-    [mayRestart ? ifAllowed(frame, 'crash', 1.5) : 0, targeted({ do: 'crash', target })],
+    [mayRestart ? ifAllowed(frame, 'crash', 1.5) : 0, { do: 'crash', target }],
   ]);
   return () => [
     { action: { do: 'link', ...slowLink, rule: { latency: { constant: slowness } } }, offset: 0, lasts: stop },

@@ -1,5 +1,4 @@
 import { definedFields } from '../../../../base/maps.js';
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Action, FaultFamily, LinkRule, NodeSelector } from '../../../../engine/index.js';
 import type { Frame } from '../frame.js';
 import { moveOfKind, restart } from './kind-moves.js';
@@ -36,7 +35,7 @@ const TABLE = {
   restart: { families: ['membership'], draw: restart },
 
   // Restarts.
-  'reboot-all': { ...single('crash', () => targeted({ do: 'crash', target: 'all' })), isInstant: true },
+  'reboot-all': { ...single('crash', () => ({ do: 'crash', target: 'all' })), isInstant: true },
   'reboot-apart': { families: ['crash', 'partition'], draw: rebootApart },
   'reboot-into-isolation': { families: ['crash', 'partition'], draw: rebootIntoIsolation },
   'reboot-into-old-messages': { families: ['crash', 'link'], applies: mayBeLate, draw: rebootIntoOldMessages },

@@ -1,11 +1,10 @@
 // The moves that combine a quick restart with other faults.
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Micros, NodeSelector, PartitionShape } from '../../../../engine/index.js';
 import type { Frame } from '../frame.js';
 import { cutOff, type Part, type Pattern, type Site } from './move.js';
 
 function reboot(target: NodeSelector, offset: Micros, downtime: Micros): Part {
-  return { action: targeted({ do: 'crash', target }), offset, lasts: downtime };
+  return { action: { do: 'crash', target }, offset, lasts: downtime };
 }
 
 /** The node rebuilds its state without one of its peers. */

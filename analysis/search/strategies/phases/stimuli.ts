@@ -1,6 +1,5 @@
 import { uniqueBaseOf } from '../../../../engine/clients/unique-base.js';
 import type { WaitingMessage } from '../../../../engine/control/held-run.js';
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { HandAction, Micros, OperationSpec } from '../../../../engine/index.js';
 import { filledIn, mentions, withChoices } from '../../../../engine/operations/template.js';
 import type { PlanRandom } from '../../../../harness/search-entry.js';
@@ -109,7 +108,7 @@ export class Stimuli {
   restart(node: number): WaitingMessage[] {
     const { stage, run } = this.schedule;
     const target = run.system.nodes.ids[node]!;
-    return this.act(targeted({ do: 'crash', target, for: stage.gap, ...(stage.isSurvivable && { survivable: true }) }));
+    return this.act({ do: 'crash', target, for: stage.gap, ...(stage.isSurvivable && { survivable: true }) });
   }
 
   /** Resets the connections of a node, which is the only way to lose their messages. */

@@ -1,5 +1,4 @@
 import { familyOf } from '../../../../engine/faults/fault.js';
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Action, Fault, Micros, Trigger } from '../../../../engine/index.js';
 import { selectorOf } from '../../../../engine/selectors/node-selector.js';
 import type { PlanRandom, Scenario } from '../../../../harness/search-entry.js';
@@ -33,10 +32,10 @@ export function aimsAt(scenario: Scenario, point: Point): Aim[] {
     ...aim(peer, crashOf(scenario, 'peer', 'process'), 'instant'),
     ...aim(node, crashOf(scenario, 'subject', 'process'), 'instant'),
     ...aim(peer, crashOf(scenario, 'peer', 'machine'), 'timeout'),
-    ...aim(node && !isCall, targeted({ do: 'pause', target: 'subject' }), 'timeout'),
+    ...aim(node && !isCall, { do: 'pause', target: 'subject' }, 'timeout'),
     ...aim(node, crashOf(scenario, 'subject', 'machine'), isCall ? 'instant' : 'timeout'),
     ...aim(node && !isCall, { do: 'partition', shape: { isolate: 'subject' } }, 'timeout'),
-    ...aim(node && isMessage, targeted({ do: 'failover', target: 'primary' }), 'timeout'),
+    ...aim(node && isMessage, { do: 'failover', target: 'primary' }, 'timeout'),
   ];
 }
 

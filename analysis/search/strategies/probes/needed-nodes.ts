@@ -1,4 +1,3 @@
-import { targeted } from '../../../../engine/faults/target-key.js';
 import { descriptionOf, findDuties, lacksService, nodesOf } from '../../../../harness/search-entry.js';
 import { askingRunningNodes } from '../additions/permanent-outage.js';
 import { planOf } from '../plan-of.js';
@@ -6,6 +5,7 @@ import type { SearchContext } from '../strategy.js';
 import { observe } from './observe.js';
 import { ProbeCache } from './probe-cache.js';
 import { profileOf } from './profile-of.js';
+import type { Fault } from '../../../../engine/index.js';
 
 const known = new ProbeCache(measure);
 
@@ -30,11 +30,11 @@ function isNeeded(context: SearchContext, node: string): boolean {
   const { peerGroups } = descriptionOf(scenario);
   const { settled, roundTrip } = observe(context);
   const replicas = peerGroups.filter(({ length }) => length > 1).flat();
-  const faults = [
-    targeted({ do: 'crash', target: node, at: settled }),
+  const faults: Fault[] = [
+    { do: 'crash', target: node, at: settled },
     ...(replicas.length === 0
       ? []
-      : [targeted({ do: 'crash', target: replicas, at: settled + roundTrip, for: roundTrip })]),
+      : [{ do: 'crash', target: replicas, at: settled + roundTrip, for: roundTrip } as const]),
   ];
   const clients = askingRunningNodes({ scenario, nodes: nodesOf(scenario), end: settled });
   return lacksService(scenario, probe(planOf(scenario, { faults, ...(clients && { clients }) })));

@@ -1,6 +1,5 @@
 import { DEFAULT_TIMEOUT } from '../../../../engine/clients/client-phase.js';
-import { targeted } from '../../../../engine/faults/target-key.js';
-import type { Micros, OpeningPhase, TraceLog } from '../../../../engine/index.js';
+import type { Fault, Micros, OpeningPhase, TraceLog } from '../../../../engine/index.js';
 import { faultPeriodOf, leaderOf, type Scenario } from '../../../../harness/search-entry.js';
 import { mayVaryLoad } from '../horizon.js';
 import { planOf } from '../plan-of.js';
@@ -37,7 +36,7 @@ function measure(context: SearchContext): Micros | null {
   const limit = Math.ceil(faultPeriodOf(scenario).limit);
   const until = settled + limit;
   const opening = { ...impatientLoad(scenario, limit / 4, roundTrip), until };
-  const faults = [targeted({ do: 'pause', target: leader, at: settled })];
+  const faults: Fault[] = [{ do: 'pause', target: leader, at: settled }];
   const trace = probe(planOf(scenario, { faults, until, ...(mayVaryLoad(scenario) && { clients: { opening } }) }))
     .result.trace!;
   if (![...trace.events(['fault'])].some(({ name }) => name === 'begin')) return null;

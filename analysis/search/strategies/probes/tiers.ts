@@ -1,5 +1,4 @@
 import { familyOf } from '../../../../engine/faults/fault.js';
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Action, FaultFamily, NodeSelector } from '../../../../engine/index.js';
 import { copiesOf, protocolOfNode, protocolsOf } from '../../../../engine/layout/parts-of.js';
 import { nodeKindOf } from '../../../../engine/protocol/node-kind.js';
@@ -29,7 +28,7 @@ export function outagesOf(scenario: Scenario, node: string): Action[] {
     { do: 'partition', shape: { isolate: node } },
     crashOf(scenario, node, 'machine'),
     { do: 'link', to: node, rule: { hold: true } },
-    targeted({ do: 'pause', target: node }),
+    { do: 'pause', target: node },
   ];
   return actions.filter((action) => familiesAt(scenario, node).includes(familyOf(action)));
 }
@@ -39,7 +38,7 @@ export function crashOf({ protocol }: Scenario, target: NodeSelector, scope: 'pr
   const isFree =
     nodeKindOf(protocol).boot !== undefined &&
     protocolsOf(protocol).every((one) => nodeKindOf(one).crashScope === undefined);
-  return targeted({ do: 'crash', target, ...(isFree && { scope }) });
+  return { do: 'crash', target, ...(isFree && { scope }) };
 }
 
 /** Returns the sets of nodes that may have a leader, and may lose it. */

@@ -1,5 +1,4 @@
 import { isPermanentCrash } from '../../../../engine/faults/fault.js';
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Fault, Micros } from '../../../../engine/index.js';
 import { randomVictims, type Victims } from '../additions/permanent-outage.js';
 import { cutOff } from '../moves/move.js';
@@ -39,12 +38,12 @@ function confinedTo({ among }: Victims, fault: Fault): Fault {
 }
 
 function randomOutage(victims: Victims, count: number, at: Micros): Fault {
-  return targeted({ do: 'crash', target: randomVictims(victims, count), at });
+  return { do: 'crash', target: randomVictims(victims, count), at };
 }
 
 /** The victim dies in the middle of whatever the move interrupts. The end of a crash at that time would revive it. */
 function losingLastVictim({ added: { faults = [] }, lastMove }: Draft): Fault[] {
-  const outage = targeted({ do: 'crash', ...lastMove! });
+  const outage: Fault = { do: 'crash', ...lastMove! };
   const from = outage.at ?? outage.when!.from!;
   const mayOverlap = (fault: Fault): boolean =>
     (fault.at ?? fault.when?.from ?? 0) <= (outage.when?.until ?? from) && latestEndOf(fault) >= from;
@@ -54,7 +53,7 @@ function losingLastVictim({ added: { faults = [] }, lastMove }: Draft): Fault[] 
 /** The first node that serves a client is a leader. Without it, a node that the walk has left behind is needed. */
 function losingLeader({ added: { faults = [] }, frame: { end, timeout, leaderLabel } }: Draft): Fault[] {
   const when = { sent: leaderLabel, from: end + 1, until: end + 2 * timeout };
-  return [...faults, targeted({ do: 'crash', target: 'subject', when })];
+  return [...faults, { do: 'crash', target: 'subject', when }];
 }
 
 /** A node returns from a long absence, and the peer that has just begun to bring it up to date dies. */
@@ -69,7 +68,7 @@ function losingFirstContact(walk: Draft): Fault[] {
   return [
     ...faultsBefore(walk, end - absence - timeout),
     { ...cutOff(node), at: end - absence, for: absence },
-    targeted({ do: 'crash', target: 'peer', when }),
+    { do: 'crash', target: 'peer', when },
   ];
 }
 
@@ -85,7 +84,7 @@ function losingSuccessor(walk: Draft): Fault[] {
   return [
     ...faultsBefore(walk, from - timeout),
     { ...absence, when: { sent: leaderLabel, from, until: from + timeout } },
-    targeted({ do: 'crash', target: 'subject', when }),
+    { do: 'crash', target: 'subject', when },
   ];
 }
 

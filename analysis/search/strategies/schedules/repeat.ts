@@ -1,4 +1,3 @@
-import { targetOf } from '../../../../engine/faults/target-key.js';
 import { faultPeriodOf } from '../../../../harness/search-entry.js';
 import type { ProfiledFrame } from '../profiled-frame.js';
 import { horizonOf } from '../horizon.js';
@@ -44,7 +43,7 @@ export function repeat(frame: ProfiledFrame): Schedule | null {
 
 function isRepeatable({ action, lasts }: Aim): boolean {
   return action.do === 'crash'
-    ? targetOf(action) === 'peer' && lasts === 'instant'
+    ? action.target === 'peer' && lasts === 'instant'
     : ['reset', 'link'].includes(action.do);
 }
 

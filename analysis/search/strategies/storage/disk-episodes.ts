@@ -1,5 +1,4 @@
 import { ATTEMPT_TIMEOUT } from '../../../../engine/clients/client-requests.js';
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Fault, Micros, NodeSelector, Trigger } from '../../../../engine/index.js';
 import { briefHoldMax, descriptionOf, FEW_NODES, syncsItself } from '../../../../harness/search-entry.js';
 import type { Frame } from '../frame.js';
@@ -121,7 +120,7 @@ function failedSync(frame: Frame, habits: EpisodeHabits, onset: Onset, downtime:
   const { scenario, random } = frame;
   const { syncTime, gathers } = habits;
   const delay = random.logUniform(4 * syncTime, Math.max(4 * syncTime, pace));
-  const failure = { ...targeted({ do: 'fsync', target: onset.target }), ...onset.start, for: delay };
+  const failure: Fault = { ...{ do: 'fsync', target: onset.target }, ...onset.start, for: delay };
   // Programs get too few of these runs to spend some on a second kind.
   if (!syncsItself(scenario) || !random.chance(gathers)) return [failure, ...crashAfter(frame, onset, delay, downtime)];
   const hold = random.logUniform(2 * syncTime, briefHoldMax(scenario) - 1);
@@ -136,7 +135,7 @@ function stalledDisk(frame: Frame, _: EpisodeHabits, onset: Onset, downtime: Mic
 }
 
 function holdOf({ target, start }: Onset, length: Micros): Fault {
-  return { ...targeted({ do: 'hold-syncs', target }), ...start, for: length };
+  return { ...{ do: 'hold-syncs', target }, ...start, for: length };
 }
 
 function crashAfter({ scenario }: Frame, onset: Onset, after: Micros, downtime: Micros): Fault[] {

@@ -1,5 +1,4 @@
 import { definedFields } from '../../../../base/maps.js';
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Fault, Micros } from '../../../../engine/index.js';
 import { descriptionOf, namedBy, serversOf, wipeableNodesOf, type Scenario } from '../../../../harness/search-entry.js';
 import type { Frame } from '../frame.js';
@@ -23,7 +22,7 @@ function wipes(frame: Frame): Fault[] {
   return Array.from({ length: count }, (_, i) => begin + i * slot).flatMap((from) => {
     const downtime = Math.min(Math.ceil(slot / 4), random.logUniform(roundTrip / 4, timeout));
     const at = from + random.logUniform(slot / 8, slot / 2);
-    const wipe = targeted({ do: 'crash', target, disk: 'wiped', at, for: downtime });
+    const wipe: Fault = { do: 'crash', target, disk: 'wiped', at, for: downtime };
     return [...(random.chance(0.6) ? messagesAcross(frame, at) : []), wipe];
   });
 }
@@ -48,8 +47,8 @@ function rollingUpgrade({ scenario, random, nodes, begin, end }: Frame): Fault[]
   const mayRollBack = rollback === 'always' || (rollback === 'unfinished' && upgraded.length < order.length);
   const undone = mayRollBack && random.chance(0.6) ? random.shuffled(upgraded) : [];
   const steps = [
-    ...upgraded.map((target) => targeted({ do: 'upgrade', target, ...definedFields(version, ['options', 'version']) })),
-    ...undone.map((target) => targeted({ do: 'upgrade', target, rollback: true })),
+    ...upgraded.map((target): Fault => ({ do: 'upgrade', target, ...definedFields(version, ['options', 'version']) })),
+    ...undone.map((target): Fault => ({ do: 'upgrade', target, rollback: true })),
   ];
   const slot = Math.floor((end - begin) / steps.length);
   return steps.map((step, i) => ({ ...step, at: begin + i * slot + random.integer(0, Math.max(0, slot - 1)) }));

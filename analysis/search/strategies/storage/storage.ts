@@ -1,4 +1,3 @@
-import { targeted } from '../../../../engine/faults/target-key.js';
 import { FAILED_SYNC_MARK, RESTART_DELAY } from '../../../../engine/nodes/disk-syncs.js';
 import {
   atFullLength,
@@ -28,6 +27,7 @@ import type { Proposals, SearchContext, Strategy } from '../strategy.js';
 import { SEEDS_ON_REQUEST } from '../weights.js';
 import { maintenanceOf } from './maintenance.js';
 import { storageFaults } from './storage-faults.js';
+import type { Fault } from '../../../../engine/index.js';
 
 /** One turn in this many fails syncs. The number shares no factor with that of the other trials, so each keeps its turns. */
 const TURNS_PER_FAILED_SYNC = 5;
@@ -133,7 +133,7 @@ function withCrashesForFailures(scenario: Scenario, plan: SwarmPlan, { trial }: 
   const events = trial?.run.result.trace?.events(['mark']) ?? [];
   const crashes = [...events]
     .filter(({ name }) => name === FAILED_SYNC_MARK)
-    .map(({ node, time }) => targeted({ do: 'crash', target: node!, at: time, for: RESTART_DELAY }));
+    .map(({ node, time }): Fault => ({ do: 'crash', target: node!, at: time, for: RESTART_DELAY }));
   const { added } = withoutStorageFault('failedSyncs', plan);
   return planOf(scenario, { ...added, faults: [...(added.faults ?? []), ...crashes] });
 }

@@ -1,5 +1,4 @@
 import { isEndless } from '../../../../engine/faults/fault.js';
-import { targetOf, targeted } from '../../../../engine/faults/target-key.js';
 import { UsageError, type Fault, type Micros, type NotChecked } from '../../../../engine/index.js';
 import { protocolOfNode } from '../../../../engine/layout/parts-of.js';
 import { twinName } from '../../../../engine/layout/twin-names.js';
@@ -83,7 +82,7 @@ function drawTraitors(random: PlanRandom, scenario: Scenario, { nodes, fuzzed }:
   const { faults = [], standby = [] } = scenario;
   const own = namedBy(
     scenario,
-    faults.flatMap((fault) => (fault.do === 'twin' ? [targetOf(fault)] : [])),
+    faults.flatMap((fault) => (fault.do === 'twin' ? [fault.target] : [])),
   );
   if (own === null || [...own].some((name) => !nodesOf(scenario).includes(name))) return [];
   const taken = nodes.filter((node) => own.has(node));
@@ -120,7 +119,7 @@ function drawRounds(
     // If a fault overlaps the next one, the same twin continues. Otherwise the next round copies the node again.
     const lasts = random.chance(0.7) ? end - at : length - 1;
     faults.push({
-      ...targeted({ do: 'twin', target, at }),
+      ...{ do: 'twin', target, at },
       ...(random.chance(divided) && { peers }),
       ...(random.chance(forgetful) && { amnesia: true }),
       ...(inputs.length > 0 &&

@@ -1,6 +1,5 @@
 import { familyOf } from '../../../../engine/faults/fault.js';
 import { DISK_FAULTS } from '../../../../engine/faults/kinds/disk.js';
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type {
   DiskConfig,
   Fault,
@@ -69,30 +68,30 @@ class Planner {
       case 'crash':
       case 'shutdown':
       case 'fsync':
-        return targeted({ do: family, target, ...times });
+        return { do: family, target, ...times };
       case 'failover':
-        return targeted({ do: family, target: 'primary', ...times });
+        return { do: family, target: 'primary', ...times };
       case 'pause':
         return this.seeded.chance(at('slow'), 0.3)
-          ? targeted({
+          ? {
               do: 'slow',
               target,
               processing: { exponential: { mean: this.seeded.integer(at('processing'), 1, 20) * US_PER_MS } },
               ...times,
-            })
-          : targeted({ do: 'pause', target, ...times });
+            }
+          : { do: 'pause', target, ...times };
       case 'partition':
         return { do: 'partition', shape: this.shape(number), ...times };
       case 'link':
         return { do: 'link', ...this.linkScope(number), rule: this.linkRule(number), ...times };
       case 'clock':
         return this.seeded.chance(at('jump'), 0.4)
-          ? targeted({ do: 'clock', target, jump: this.seeded.integer(at('by'), -5_000, 5_000) * US_PER_MS, ...times })
-          : targeted({ do: 'clock', target, driftPpm: this.seeded.integer(at('drift'), -200_000, 200_000), ...times });
+          ? { do: 'clock', target, jump: this.seeded.integer(at('by'), -5_000, 5_000) * US_PER_MS, ...times }
+          : { do: 'clock', target, driftPpm: this.seeded.integer(at('drift'), -200_000, 200_000), ...times };
       case 'disk':
         return this.diskFault(number, target, times);
       default:
-        return targeted({ do: 'restart', target, ...withoutFor(times) });
+        return { do: 'restart', target, ...withoutFor(times) };
     }
   }
 
@@ -168,7 +167,7 @@ class Planner {
 
   private diskFault(number: number, target: NodeSelector, times: Pick<Fault, 'at' | 'for'>): Fault {
     const how = this.seeded.pick(`disk ${number}`, DISK_FAULTS);
-    return targeted({ do: 'disk', target, how, ...times });
+    return { do: 'disk', target, how, ...times };
   }
 }
 

@@ -1,5 +1,4 @@
 import type { FaultModel } from '../../../../engine/protocol/fault-model.js';
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Fault, Micros, PartitionShape } from '../../../../engine/index.js';
 import { US_PER_SECOND } from '../../../../engine/time.js';
 import type { MaelstromSettings } from './options.js';
@@ -17,9 +16,8 @@ export function nemesisFaults({ nodes, nemesis, nemesisInterval }: MaelstromSett
     const period = { at, for: Math.min(interval, stop - at) };
     const target = { random: 1 };
     if (kind === 'partition') faults.push({ do: 'partition', shape: shapes[round % shapes.length]!, ...period });
-    else if (kind === 'clock')
-      faults.push(targeted({ do: 'clock', target, jump: round % 2 === 0 ? -interval : interval, at }));
-    else faults.push(targeted({ do: kind === 'kill' ? 'crash' : 'pause', target, ...period }));
+    else if (kind === 'clock') faults.push({ do: 'clock', target, jump: round % 2 === 0 ? -interval : interval, at });
+    else faults.push({ do: kind === 'kill' ? 'crash' : 'pause', target, ...period });
   }
   return faults;
 }

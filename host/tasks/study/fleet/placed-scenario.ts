@@ -1,6 +1,5 @@
 import { append } from '../../../../base/maps.js';
 import { DEFAULT_TIMEOUT } from '../../../../engine/clients/client-phase.js';
-import { withTargetKey } from '../../../../engine/faults/target-key.js';
 import { UsageError, type Micros } from '../../../../engine/index.js';
 import type { PartitionShape } from '../../../../engine/network/partition.js';
 import { outagesOf, type Member } from '../../../../analysis/failure-logs/fleet/membership.js';
@@ -119,9 +118,7 @@ export function locatedClients(deployment: Deployment): Located[] {
 function faultsOf(deployment: Deployment, members: readonly Member[]): object[] {
   const faults = members.flatMap((member, index) => {
     const outages = outagesOf(member).map(({ from, to, share }) => ({
-      ...withTargetKey(
-        faultOfOutage(nodeName(index), share, deployment.options, () => isolation(deployment, members, member)),
-      ),
+      ...faultOfOutage(nodeName(index), share, deployment.options, () => isolation(deployment, members, member)),
       at: from,
       for: msText(to - from),
     }));

@@ -3,7 +3,6 @@ import { toJson } from '../../../../engine/content/plain.js';
 import type { DataCheckpoint, Reply } from '../../../../engine/clients/clients.js';
 import type { Observation } from '../../../../engine/control/aftermath.js';
 import { SteeredRun } from '../../../../engine/control/steered-run.js';
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Micros, ScriptedOperation, SimulationConfig } from '../../../../engine/index.js';
 import { ms, seconds } from '../../../../engine/time.js';
 import { nodeKindOf } from '../../../../engine/protocol/node-kind.js';
@@ -128,7 +127,7 @@ function startAfresh(
     return plans.map((plan, i) => {
       if (i > 0 && (run.failure !== null || !restore())) return 'the stored data could not be restored';
       if (plan.restarted.length > 0) {
-        run.inject(targeted({ do: 'crash', target: plan.restarted, scope: 'process', at: run.now, for: 1 }));
+        run.inject({ do: 'crash', target: plan.restarted, scope: 'process', at: run.now, for: 1 });
         run.advanceTo(run.now + start);
       }
       return runSerially(run, { ...plan, settle: plan.settle + shift.settle });

@@ -5,7 +5,6 @@ import type { Reply } from '../../../../engine/clients/clients.js';
 import { plainEquals } from '../../../../engine/content/plain.js';
 import type { Observation } from '../../../../engine/control/aftermath.js';
 import { SteeredRun } from '../../../../engine/control/steered-run.js';
-import { targeted } from '../../../../engine/faults/target-key.js';
 import type { Micros, SimulationConfig, TraceEvent } from '../../../../engine/index.js';
 import { latin1 } from '../../../../engine/programs/payload-text.js';
 import type { StoredTable } from '../../../../engine/programs/stored-state.js';
@@ -108,9 +107,7 @@ function profileRequest(run: SteeredRun, kind: RequestKind, server: string, rule
   const before = runSerially(run, spaced(steps.slice(0, -1)));
   const [trace, from] = [run.trace!, run.now];
   const firstEvent = trace.length + 1;
-  const calls = run.inject(
-    targeted({ do: 'crash', target: server, when: { systemCall: '*', node: server, nth: Infinity } }),
-  );
+  const calls = run.inject({ do: 'crash', target: server, when: { systemCall: '*', node: server, nth: Infinity } });
   const after = runSerially(run, { steps: [{ operation: steps.at(-1)!, pause: 0 }], settle: GAP });
   if (typeof before === 'string' || typeof after === 'string') return null;
   const reply = after.replies[0]!;

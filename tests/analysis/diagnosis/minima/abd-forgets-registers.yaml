@@ -16,7 +16,7 @@ plan: # the complete setup: nodes, operations and faults
     - { at: 40 ms, client: c2, request: read, args: { key: x }, target: n3 }
   faults:
     - { at: 0, do: partition, shape: { groups: [[n3], [n1, n2]] }, for: 20 ms }
-    - { at: 20 ms, do: crash, whom: n2, for: 5 ms }
+    - { at: 20 ms, do: crash, target: n2, for: 5 ms }
   until: 1 s
 others: default # random choices take their defaults: no loss, typical delays
 overrides: # exceptions, each a number in [0, 1) or "default"

@@ -11,6 +11,6 @@ plan: # the complete setup: nodes, operations and faults
   options: { repairedAfterMs: 2500 }
   clocks: true
   faults:
-    - { at: 0, do: crash, whom: n5, for: 200 ms }
+    - { at: 0, do: crash, target: n5, for: 200 ms }
   until: 6 s
 others: default # random choices take their defaults: no loss, typical delays

@@ -14,7 +14,7 @@ plan: # the complete setup: nodes, operations and faults
   script:
     - { at: 10 ms, client: c1, request: elect, args: {}, target: n2 }
   faults:
-    - { at: 0, do: crash, whom: n3, for: 40 ms }
-    - { at: 40 ms, do: crash, whom: n1 }
-    - { at: 70 ms, do: crash, whom: n3 }
+    - { at: 0, do: crash, target: n3, for: 40 ms }
+    - { at: 40 ms, do: crash, target: n1 }
+    - { at: 70 ms, do: crash, target: n3 }
   until: 4 s

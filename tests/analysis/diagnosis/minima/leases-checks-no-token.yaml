@@ -13,6 +13,6 @@ plan: # the complete setup: nodes, operations and faults
     - { at: 0, client: c1, request: add, args: {}, target: a }
     - { at: 100 ms, client: c2, request: add, args: {}, target: b }
   faults:
-    - { do: pause, whom: a, when: { delivered: ReadOk, node: a }, after: 1 ms, for: 1.5 s }
+    - { do: pause, target: a, when: { delivered: ReadOk, node: a }, after: 1 ms, for: 1.5 s }
   until: 6 s
 others: default # random choices take their defaults: no loss, typical delays

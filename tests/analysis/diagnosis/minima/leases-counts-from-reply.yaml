@@ -15,6 +15,6 @@ plan: # the complete setup: nodes, operations and faults
     - { at: 0, client: c1, request: add, args: {}, target: a }
     - { at: 0, client: c2, request: add, args: {}, target: b }
   faults:
-    - { at: 0, do: pause, whom: storage, for: 1.08 s }
+    - { at: 0, do: pause, target: storage, for: 1.08 s }
   until: 4 s
 others: default # random choices take their defaults: no loss, typical delays

@@ -14,7 +14,7 @@ plan: # the complete setup: nodes, operations and faults
     - { at: 0, client: c1, request: add, args: {}, target: a }
     - { at: 20 ms, client: c2, request: add, args: {}, target: b }
   faults:
-    - { at: 20 ms, do: crash, whom: lock, for: 2 ms }
+    - { at: 20 ms, do: crash, target: lock, for: 2 ms }
   until: 6 s
 others: default # random choices take their defaults: no loss, typical delays
 overrides: # exceptions, each a number in [0, 1) or "default"

@@ -14,6 +14,6 @@ plan: # the complete setup: nodes, operations and faults
     - { at: 0, client: c1, request: add, args: {}, target: a }
     - { at: 0, client: c2, request: add, args: {}, target: b }
   faults:
-    - { at: 0, do: pause, whom: storage, for: 960 ms }
+    - { at: 0, do: pause, target: storage, for: 960 ms }
   until: 6 s
 others: default # random choices take their defaults: no loss, typical delays

@@ -12,6 +12,6 @@ plan: # the complete setup: nodes, operations and faults
   script:
     - { at: 0, client: c1, request: send, args: { value: 1 }, target: queue }
   faults:
-    - { do: crash, whom: a, when: { delivered: Deliver, node: a }, after: 10 ms, for: 100 ms }
+    - { do: crash, target: a, when: { delivered: Deliver, node: a }, after: 10 ms, for: 100 ms }
   until: 8 s
 others: default # random choices take their defaults: no loss, typical delays

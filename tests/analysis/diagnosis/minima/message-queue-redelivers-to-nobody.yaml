@@ -13,6 +13,6 @@ plan: # the complete setup: nodes, operations and faults
     - { at: 0, client: c1, request: send, args: { value: 1 }, target: queue }
     - { at: 0, client: c1, request: send, args: { value: 2 }, target: queue }
   faults:
-    - { at: 40 ms, do: crash, whom: a, for: 6 ms }
+    - { at: 40 ms, do: crash, target: a, for: 6 ms }
   survivable: true
   until: 8 s

@@ -17,5 +17,5 @@ plan: # the complete setup: nodes, operations and faults
   faults:
     - { at: 200 ms, do: link, from: n1, to: n2, rule: { hold: true }, for: 365 ms }
     - { at: 200 ms, do: partition, shape: { groups: [n1, n3] } }
-    - { at: 550 ms, do: crash, whom: n2, for: 10 ms }
+    - { at: 550 ms, do: crash, target: n2, for: 10 ms }
   until: 1 s

@@ -14,8 +14,8 @@ plan: # the complete setup: nodes, operations and faults
   script:
     - { at: 0, client: c1, request: send, args: { key: x, value: first }, target: n1 }
   faults:
-    - { at: 10 ms, do: crash, whom: n2, for: 1 ms }
-    - { at: 10 ms, do: crash, whom: n1, for: 60 ms }
+    - { at: 10 ms, do: crash, target: n2, for: 1 ms }
+    - { at: 10 ms, do: crash, target: n1, for: 60 ms }
   until: 1.5 s
 others: default # random choices take their defaults: no loss, typical delays
 overrides: # exceptions, each a number in [0, 1) or "default"

@@ -15,8 +15,8 @@ plan: # the complete setup: nodes, operations and faults
     - { at: 200 ms, client: c2, request: send, args: { key: x, value: only n2 }, target: n2 }
     - { at: 200 ms, client: c3, request: send, args: { key: x, value: next }, target: n1 }
   faults:
-    - { at: 140 ms, do: crash, whom: n1, for: 3 ms }
-    - { at: 220 ms, do: crash, whom: n2, for: 3 ms }
+    - { at: 140 ms, do: crash, target: n1, for: 3 ms }
+    - { at: 220 ms, do: crash, target: n2, for: 3 ms }
   until: 1 s
 others: default # random choices take their defaults: no loss, typical delays
 overrides: # exceptions, each a number in [0, 1) or "default"

@@ -17,6 +17,6 @@ plan: # the complete setup: nodes, operations and faults
   faults:
     - { at: 0, do: link, from: n1, to: n3, rule: { loss: 1 } }
     - { at: 0, do: link, from: n1, to: n2, types: [Phase2a], rule: { hold: true }, for: 30 ms }
-    - { at: 30 ms, do: crash, whom: n2, for: 2 ms }
+    - { at: 30 ms, do: crash, target: n2, for: 2 ms }
   until: 600 ms
 others: default # random choices take their defaults: no loss, typical delays

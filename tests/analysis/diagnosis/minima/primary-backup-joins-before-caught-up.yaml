@@ -15,8 +15,8 @@ plan: # the complete setup: nodes, operations and faults
     - { at: 0, client: c2, request: write, args: { key: x, value: 1 }, target: n2 }
   faults:
     - { at: 0, do: link, from: n2, to: n1, types: [State], rule: { loss: 1 } }
-    - { at: 100 ms, do: crash, whom: n1, for: 100 ms }
-    - { at: 300 ms, do: crash, whom: n2 }
+    - { at: 100 ms, do: crash, target: n1, for: 100 ms }
+    - { at: 300 ms, do: crash, target: n2 }
   until: 2 s
 others: default # random choices take their defaults: no loss, typical delays
 overrides: # exceptions, each a number in [0, 1) or "default"

@@ -21,7 +21,7 @@ plan: # the complete setup: nodes, operations and faults
   faults:
     - { at: 0, do: partition, shape: { isolate: n3 }, for: 700 ms }
     - { at: 700 ms, do: link, from: [n1, n2], to: n3, types: [InstallSnapshot, AppendEntries], rule: { latency: { constant: 300 ms } }, for: 1 s }
-    - { at: 800 ms, do: pause, whom: n1, for: 500 ms }
-    - { at: 1.4 s, do: crash, whom: n2 }
+    - { at: 800 ms, do: pause, target: n1, for: 500 ms }
+    - { at: 1.4 s, do: crash, target: n2 }
   survivable: true
   until: 6 s

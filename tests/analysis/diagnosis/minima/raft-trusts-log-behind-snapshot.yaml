@@ -17,5 +17,5 @@ plan: # the complete setup: nodes, operations and faults
     - { at: 500 ms, client: c2, request: write, args: { key: x, value: 2 }, target: n1 }
   faults:
     - { at: 495 ms, do: partition, shape: { groups: [n1, [n2, n3]] }, for: 500 ms }
-    - { do: crash, whom: n1, when: { mark: truncated-log, node: n1 }, for: 10 ms }
+    - { do: crash, target: n1, when: { mark: truncated-log, node: n1 }, for: 10 ms }
   until: 3 s

@@ -13,6 +13,6 @@ plan: # the complete setup: nodes, operations and faults
   script:
     - { at: 10 ms, client: c1, request: begin, args: { no: [] }, target: n1 }
   faults:
-    - { at: 40 ms, do: crash, whom: n1 }
-    - { at: 140 ms, do: crash, whom: n2 }
+    - { at: 40 ms, do: crash, target: n1 }
+    - { at: 140 ms, do: crash, target: n2 }
   until: 4 s

@@ -13,6 +13,6 @@ plan: # the complete setup: nodes, operations and faults
     - { at: 0, client: c1, request: txn, args: [[append, x, 1]] }
     - { at: 100 ms, client: c1, request: txn, args: [[r, x, null]] }
   faults:
-    - { at: 50 ms, do: crash, whom: n1, for: 10 ms }
+    - { at: 50 ms, do: crash, target: n1, for: 10 ms }
   until: 10 s
 others: default # random choices take their defaults: no loss, typical delays

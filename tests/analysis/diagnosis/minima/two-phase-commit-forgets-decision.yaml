@@ -13,6 +13,6 @@ plan: # the complete setup: nodes, operations and faults
   script:
     - { at: 0, client: c1, request: begin, args: { no: [] }, target: n1 }
   faults:
-    - { at: 100 ms, do: crash, whom: n1, for: 1 s }
+    - { at: 100 ms, do: crash, target: n1, for: 1 s }
   until: 5 s
 others: default # random choices take their defaults: no loss, typical delays

@@ -134,7 +134,7 @@ describe('a counterexample becomes a repro', () => {
   it('from which the shrinker removes needless interventions', async () => {
     const scenario = race('c,a', notes);
     const repro = failing(scenario, confirmed(scenario));
-    const needless = { do: 'crash', whom: 'n2', afterTime: 1 } as const;
+    const needless = { do: 'crash', target: 'n2', afterTime: 1 } as const;
     const host = {
       run: (repros: readonly Repro[]) => Promise.resolve(repros.map((one) => tryRepro(scenario, one))),
       writeOut: (one: Repro) => Promise.resolve(writtenOut(scenario, one)),

@@ -73,10 +73,10 @@ function engineStates(description) {
     atEnd: (states) => void (last = states),
   });
   for (const [seed, { at, node, fault, hasDisk }] of DISTURBANCES.entries()) {
-    const slow = { do: 'slow', whom: node, processing: { uniform: [0, ms(4)] }, at: 0 };
+    const slow = { do: 'slow', target: node, processing: { uniform: [0, ms(4)] }, at: 0 };
     const faults = [
-      ...(fault === 'slow' ? [slow] : fault === 'pause' ? [{ do: 'pause', whom: node, at: 1, for: ms(6) }] : []),
-      ...(description.crashes ? [{ do: 'crash', whom: { random: 1 }, at: at + 1, for: ms(3) }] : []),
+      ...(fault === 'slow' ? [slow] : fault === 'pause' ? [{ do: 'pause', target: node, at: 1, for: ms(6) }] : []),
+      ...(description.crashes ? [{ do: 'crash', target: { random: 1 }, at: at + 1, for: ms(3) }] : []),
     ];
     const first = all.length;
     const simulation = new Simulation({

@@ -263,7 +263,7 @@ describe('declarations', () => {
 });
 
 describe('agreement with the engine', () => {
-  const crash = { faults: [{ do: 'crash', whom: { random: 1 }, at: '4ms', for: '5ms' }] } as const;
+  const crash = { faults: [{ do: 'crash', target: { random: 1 }, at: '4ms', for: '5ms' }] } as const;
   const network = { latency: { uniform: ['1ms', '5ms'] }, notice: 0 } as const;
 
   it.each([

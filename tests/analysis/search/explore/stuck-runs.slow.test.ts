@@ -175,7 +175,7 @@ describe('a cycle', () => {
   });
 
   it('must not leave a node down, unless restarts are not fair', () => {
-    const actions = [{ do: 'crash', whom: 'n2' } as const, deliver(1), retry, deliver(2)];
+    const actions = [{ do: 'crash', target: 'n2' } as const, deliver(1), retry, deliver(2)];
     expect(verdictOf(actions)).toBe('ok');
     expect(verdictOf(actions, {}, { fair: ['deliver', 'timer'] })).toBe('violation');
   });

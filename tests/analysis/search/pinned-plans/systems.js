@@ -53,9 +53,9 @@ const SYSTEMS = {
   'own faults': handlers({
     nodes: 5,
     faults: [
-      { do: 'stop', whom: 'n5', at: '10ms' },
-      { do: 'start', whom: 'n5', at: '20ms' },
-      { do: 'pause', whom: 'n4', at: '30ms', for: '10ms' },
+      { do: 'stop', target: 'n5', at: '10ms' },
+      { do: 'start', target: 'n5', at: '20ms' },
+      { do: 'pause', target: 'n4', at: '30ms', for: '10ms' },
     ],
     swarm: { permanent: true },
   }),

@@ -196,15 +196,15 @@ describe('maintenance in a cluster', () => {
 
   it('wipes one of the selected nodes', () =>
     expectOfAllDraws({ wipes: { not: ['a', 'b'] } }, (faults) =>
-      expect([...new Set(faults.filter(isWipe).map(({ whom }) => whom))].join()).toMatch(/^[cd]$/),
+      expect([...new Set(faults.filter(isWipe).map(({ target }) => target))].join()).toMatch(/^[cd]$/),
     ));
 
   it('rolls back only upgraded nodes, and by default only before the last upgrade', () =>
     expectOfAllDraws({ upgrade: { options: { format: 2 } } }, (faults) => {
-      const upgraded = faults.filter(({ rollback }) => !rollback).map(({ whom }) => whom);
+      const upgraded = faults.filter(({ rollback }) => !rollback).map(({ target }) => target);
       const undone = faults.slice(upgraded.length);
       expect(faults.map(({ at }) => at)).toEqual(faults.map(({ at }) => at).sort((a, b) => a - b));
-      expect(undone.every(({ rollback, whom }) => rollback && upgraded.includes(whom))).toBe(true);
+      expect(undone.every(({ rollback, target }) => rollback && upgraded.includes(target))).toBe(true);
       if (upgraded.length === NODES.length) expect(undone).toEqual([]);
     }));
 

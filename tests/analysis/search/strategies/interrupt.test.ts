@@ -50,7 +50,7 @@ describe('the strategy interrupt', () => {
 
   it('begins with a power failure of several nodes', async () => {
     const { repro } = (await firstFailure('lazy', 1, { nodes: 3, until: '2s' }))!;
-    expect(repro!.faults).toMatchObject([{ do: 'crash', scope: 'machine', whom: expect.any(Array) }]);
+    expect(repro!.faults).toMatchObject([{ do: 'crash', scope: 'machine', target: expect.any(Array) }]);
   });
 });
 

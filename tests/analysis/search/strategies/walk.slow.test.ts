@@ -172,10 +172,10 @@ describe('the fault model', () => {
   const FAULTS = {
     'a restart within a round trip': some((fault) => fault.do === 'crash' && fault.for < ms(2)),
     'a crash that outlasts the timeout': some((fault) => fault.do === 'crash' && fault.for > ms(300)),
-    'a crash of all nodes': some((fault) => fault.do === 'crash' && fault.whom === 'all'),
+    'a crash of all nodes': some((fault) => fault.do === 'crash' && fault.target === 'all'),
     'a permanent crash': some((fault) => fault.do === 'crash' && fault.for === undefined),
     'the loss of the first peer that reaches a returning node': some(
-      (fault) => fault.whom === 'peer' && fault.when.delivered === '*' && fault.for === undefined,
+      (fault) => fault.target === 'peer' && fault.when.delivered === '*' && fault.for === undefined,
     ),
     'the loss of a successor while the old leader is cut off': ({ faults }) =>
       faults.at(-2)?.shape?.groups?.[0] === 'subject' && faults.at(-1).when?.nth && faults.at(-1).for === undefined,

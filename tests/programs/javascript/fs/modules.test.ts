@@ -155,7 +155,7 @@ describe('node:fs', () => {
         console.log((await fsp.readFile('f', 'utf8')).match(/a+|b+/g).length);
         fs.unlinkSync('f');
       }`;
-    const run = await runPrograms(`${PRELUDE} (async () => { ${body} })();`, {}, { choices: { missing: 'dull' } });
+    const run = await runPrograms(`${PRELUDE} (async () => { ${body} })();`, {}, { choices: { missing: 'default' } });
     expect(printed(run)).toEqual(['4', '2']);
   });
 

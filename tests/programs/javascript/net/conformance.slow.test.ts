@@ -91,7 +91,7 @@ onLinux('the client of a killed process sees the same events', () => {
         define: {
           programs: { server: join(folderWith({ 'server.cjs': serverCode('4000') }), 'server.cjs'), client: 'main.ts' },
         },
-        faults: [{ at: '1s', do: 'crash', whom: 'server', scope: 'process' }],
+        faults: [{ at: '1s', do: 'crash', target: 'server', scope: 'process' }],
       },
     );
     expect(printed(run, 'client').map((line) => line.replaceAll('198.18.0.1', '127.0.0.1'))).toEqual(real);

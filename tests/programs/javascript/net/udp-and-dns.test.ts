@@ -31,7 +31,7 @@ describe('UDP', () => {
     const run = await runPair(
       RECEIVER,
       "const socket = watch(dgram.createSocket('udp4')); socket.connect(53, 'server', () => setTimeout(() => socket.send('x'), 2000));",
-      { faults: [{ at: '1s', do: 'crash', whom: 'server', scope }] },
+      { faults: [{ at: '1s', do: 'crash', target: 'server', scope }] },
     );
     expect(printed(run)).toEqual(expected);
   });

@@ -42,7 +42,7 @@ async function outcomes(journal: string, synchronous: string, scope: string, see
   return inMacrotask(() => {
     for (let i = 0; ; i++) {
       const when = { systemCall: '*', from: ms(2), nth: 1 + Math.floor(i / seeds) };
-      const faults = [{ do: 'crash', whom: 'subject', scope, when, for: ms(10) } as Fault];
+      const faults = [{ do: 'crash', target: 'subject', scope, when, for: ms(10) } as Fault];
       const run = runScenario({ ...scenario, faults }, { seed: `${i}`, trace: 'events' });
       if (run.result.strikes[0] === 0) return [...found].sort();
       found.add(outcomeOf(run));
@@ -74,7 +74,7 @@ describe('a crash at any system call', () => {
 
   test('ends a loop that retries', async () => {
     const program = `const db = ${NODE}; for (;;) try { db.exec('CREATE TABLE t (x)'); break; } catch {}`;
-    const faults = [{ do: 'crash', whom: 'subject', scope: 'process', when: { systemCall: 'write' } } as Fault];
+    const faults = [{ do: 'crash', target: 'subject', scope: 'process', when: { systemCall: 'write' } } as Fault];
     expect((await runPrograms(program, { faults })).violations).toEqual([]);
   });
 });

@@ -209,7 +209,7 @@ export class SurvivorTrials implements QuorumSubject {
       const others = [...this.nodes.filter((other) => other !== node), ...clients];
       return { do: 'partition', shape: { groups: [[node], others] }, at };
     }
-    return { do: means === 'pause' ? 'pause' : 'crash', whom: node, at };
+    return { do: means === 'pause' ? 'pause' : 'crash', target: node, at };
   }
 
   private simulate<Result>(

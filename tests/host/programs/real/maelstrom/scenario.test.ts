@@ -64,7 +64,7 @@ describe('workloads', () => {
     const { choices } = (await runStore('lin-kv', store, {}, { choices: { record: true } })).result;
     const overrides = new Map(Object.entries(choicesByKey(choices!)).filter(([key]) => !key.includes('-kv.')));
     expect((await runStore('lin-kv', store)).verdict).toBe('violation');
-    expect((await runStore('lin-kv', store, {}, { choices: { overrides, missing: 'dull' } })).verdict).toBe('ok');
+    expect((await runStore('lin-kv', store, {}, { choices: { overrides, missing: 'default' } })).verdict).toBe('ok');
   });
 
   it('gives one digest, traced or not', async () => {

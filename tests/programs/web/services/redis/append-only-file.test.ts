@@ -20,12 +20,18 @@ function run(body: string, options: RedisOptions, setup: Setup, overrides: Recor
   return runPrograms(
     `${PRELUDE} (async () => { ${body} })();`,
     { nodes: Object.keys(programs), until: '5s', define: { programs }, ...setup },
-    { choices: { missing: 'dull', overrides: new Map(Object.entries(overrides)) } },
+    { choices: { missing: 'default', overrides: new Map(Object.entries(overrides)) } },
   );
 }
 
-const powerLoss = (atMs: number): Fault => ({ do: 'crash', whom: 'db', scope: 'machine', at: atMs * 1000, for: 1000 });
-const full = (whom: string): Fault => ({ do: 'disk', whom, how: 'full', at: 100_000, for: 500_000 });
+const powerLoss = (atMs: number): Fault => ({
+  do: 'crash',
+  target: 'db',
+  scope: 'machine',
+  at: atMs * 1000,
+  for: 1000,
+});
+const full = (target: string): Fault => ({ do: 'disk', target, how: 'full', at: 100_000, for: 500_000 });
 const SET_AND_GET = `await send('SET a 1'); await until(500); await send('GET a');`;
 
 describe('the append-only file', () => {
@@ -93,7 +99,7 @@ describe('the append-only file', () => {
     expect(printed(result, 'app').at(-1)).toBe('*2 $1 a $1 b');
   });
 
-  const failedSync: Fault = { do: 'fsync', whom: 'db', at: 100_000 };
+  const failedSync: Fault = { do: 'fsync', target: 'db', at: 100_000 };
 
   it('refuses writes after a failed sync with `everysec`, until the next sync', async () => {
     const body = `for (const ms of [200, 1500, 2500]) { await until(ms); await send('INCR n'); }`;
@@ -122,7 +128,7 @@ describe('the append-only file', () => {
   });
 
   const damage = (how: 'corrupt' | 'unreadable'): Fault[] => [
-    { do: 'disk', whom: 'db', how, at: 100_000 },
+    { do: 'disk', target: 'db', how, at: 100_000 },
     powerLoss(200),
   ];
   const LATE_WRITES = `await until(200); await send('SET a 1'); await send('SET a 2');`;

@@ -90,7 +90,7 @@ describe.skipIf(lacksPackages)('ioredis', () => {
       await until(8000);
       for (const host of ['db', 'backup']) show(await connect(host).mget('a', 'b'));`,
         { db: { persistence }, backup: { replicaOf: 'db:6379' } },
-        { faults: [{ at: '3s', do: 'crash', whom: 'db', scope, for: '500ms' }] },
+        { faults: [{ at: '3s', do: 'crash', target: 'db', scope, for: '500ms' }] },
       );
       expect(printed(result, 'app')).toEqual([left, left]);
     },
@@ -98,7 +98,7 @@ describe.skipIf(lacksPackages)('ioredis', () => {
 
   it('counts a replica once after it has lost its machine', async () => {
     const result = await run(`await until(5000); show(await connect('db').wait(2, 100));`, PAIR, {
-      faults: [{ at: '2s', do: 'crash', whom: 'replica', scope: 'machine', for: '500ms' }],
+      faults: [{ at: '2s', do: 'crash', target: 'replica', scope: 'machine', for: '500ms' }],
     });
     expect(printed(result, 'app')).toEqual(['1']);
     expect(printed(result, 'backup')).toEqual(['replicating db:6379', 'replicating db:6379']);

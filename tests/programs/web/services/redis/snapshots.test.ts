@@ -29,7 +29,7 @@ function run(body: string, options: RedisOptions, setup: Setup = {}, others: Rec
   return runPrograms(
     `${PRELUDE} (async () => { ${body} })();`,
     { nodes: Object.keys(programs), define: { programs }, ...setup },
-    { choices: { missing: 'dull' } },
+    { choices: { missing: 'default' } },
   );
 }
 

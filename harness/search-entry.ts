@@ -32,6 +32,7 @@ export { Watch } from './check/watch.js';
 export { whyNeverInjected, writtenStrategyCoverage } from './check/written-faults.js';
 
 export { wipeableNodesOf } from './description/assumptions.js';
+export { claimsOf, type Claim } from './description/claims.js';
 export { beforeFinalReads, finalReadsOf } from './description/final-reads.js';
 export { leaderOf } from './description/leader.js';
 export { choosesFreely, declaredPermanent, minorityOf } from './description/outage-policy.js';

@@ -25,8 +25,9 @@ export const OF_PROGRAMS_WITH_FILES: readonly AssumptionName[] = [...STORAGE_FAU
 /** Returns the faults in the table of assumptions that a run has had. A fault that was merely planned does not count. */
 export function assumptionsTriedIn(
   scenario: Scenario,
-  { struckFaults, activity, marks }: Pick<RunResult, 'struckFaults' | 'activity'> & Partial<Pick<RunResult, 'marks'>>,
+  result: Pick<RunResult, 'struckFaults' | 'activity' | 'labels'> & Partial<Pick<RunResult, 'marks'>>,
 ): AssumptionName[] {
+  const { struckFaults, activity, marks, labels } = result;
   const tried: AssumptionName[] = [...(activity?.storageFaults ?? [])];
   if (marks?.has(FAILED_SYNC_MARK) === true) tried.push('failedSyncs');
   if (permanentCrashesIn(struckFaults).length > 0) tried.push('permanentOutages');
@@ -34,6 +35,8 @@ export function assumptionsTriedIn(
   if (struckFaults.some(changesVersion)) tried.push('mixedVersions');
   const isRolledBack = struckFaults.some((fault) => fault.do === 'upgrade' && fault.rollback === true);
   if (isRolledBack && scenario.swarm?.upgrade?.rollback === 'always') tried.push('rollbacks');
+  // Every TCP connection splits and joins writes at random, unless the scenario denies that.
+  if (scenario.swarm?.tolerates?.splitWrites === true && labels?.has('SYN-ACK') === true) tried.push('splitWrites');
   return tried;
 }
 

@@ -6,6 +6,7 @@ import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { checkReachOf, namesOfChecks } from '../check/checks.js';
 import { historyCheckOf } from '../history/history-checks.js';
 import { ASSUMPTION_NAMES, ASSUMPTIONS } from '../description/assumptions.js';
+import { claimsOf, isClaimed } from '../description/claims.js';
 import { declaredPermanent } from '../description/outage-policy.js';
 import { fallibleNodesOf, serversOf } from '../description/peers.js';
 import { entryProtocol } from '../schema/parts.js';
@@ -48,7 +49,8 @@ export function possibleReach(scenario: Scenario, offered: Iterable<string> = []
     retried: requests,
     transactions: historyCheckOf(scenario)?.isTransactional === true ? Object.keys(TRANSACTION_PATTERNS) : [],
     logMarks: nodeKindOf(protocol).logMarks ?? [],
-    assumptions: ASSUMPTION_NAMES.filter((name) => ASSUMPTIONS[name].applies(scenario)),
+    assumptions: ASSUMPTION_NAMES.filter((name) => ASSUMPTIONS[name].applies(scenario) && !isClaimed(scenario, name)),
+    claims: claimsOf(scenario).map(({ setting }) => setting),
     recoveryMarks: recoveryMarksOf(scenario),
     secondExecutions: retriedOverwrites(scenario),
     faults,

@@ -14,8 +14,10 @@ import { historyCheckOf } from '../history/history-checks.js';
 import type { ScenarioRun } from '../check/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
 import { isSuccess } from './reply-status.js';
+import { claimsOf, isClaimed, type Claim } from '../description/claims.js';
 import { serversOf } from '../description/peers.js';
 import { assumptionsTriedIn, assumptionsTriedOn, OF_PROGRAMS_WITH_FILES } from './assumptions-reach.js';
+import { hasTakenEffect, type Injected } from './claims-reach.js';
 import { faultName, possibleReach, unitOf } from './possible-reach.js';
 import { reachSets, type Reach, type ReachDimension, type ReachSets, type ScaleMetric } from './reach.js';
 import { addTransactionPatterns } from './transaction-patterns.js';
@@ -44,19 +46,40 @@ export class ReachRecord {
   private readonly offered = new Set<string>();
   private readonly scale: Partial<Record<ScaleMetric, number>> = {};
 
-  constructor(private readonly scenario: Scenario) {}
+  /** @param ruledOutClaims the settings of the claims that `--set` has ruled out */
+  constructor(
+    private readonly scenario: Scenario,
+    ruledOutClaims: readonly string[] = [],
+  ) {
+    if (ruledOutClaims.length === 0) return;
+    const { claims = [] } = factsOf(scenario).possible;
+    this.observed.set('claims', new Set(claims).difference(new Set(ruledOutClaims)));
+    this.observed.set('ruledOutClaims', new Set(ruledOutClaims));
+  }
 
   takeRun({
     result,
     added,
     boundaries,
     coverage,
-  }: Pick<ScenarioRun, 'result' | 'added' | 'boundaries' | 'coverage'>): this {
+    verdict,
+  }: Pick<ScenarioRun, 'result' | 'added' | 'boundaries' | 'coverage' | 'verdict'>): this {
     this.isEntryChecked ||= boundaries?.some(({ part }) => part === entryOf(this.scenario).name) === true;
-    this.take(result);
+    this.takeFacts(result);
+    const assumptions = [
+      ...assumptionsTriedIn(this.scenario, result),
+      ...assumptionsTriedOn(this.disksOfServers(result.activity?.writtenDisks ?? []), {
+        scenario: this.scenario,
+        added,
+      }),
+    ];
+    this.takeAssumptions(assumptions);
+    // An undecided run has not shown that the system tolerates its faults.
+    if (verdict !== 'undecided') this.takeClaims({ faults: result.struckFaults, assumptions, added });
     for (const mark of nodeKindOf(this.scenario.protocol).logMarks ?? [])
       if (result.marks.has(mark)) this.set('logMarks').add(mark);
-    this.takeRecovery(result, added);
+    for (const mark of factsOf(this.scenario).possible.recoveryMarks ?? [])
+      if (result.marks.has(mark)) this.set('recoveryMarks').add(mark);
     for (const { removals = [] } of coverage) this.takeRemovals(removals);
     if (historyCheckOf(this.scenario)?.isTransactional === true)
       addTransactionPatterns(result.history, this.set('transactions'));
@@ -69,14 +92,30 @@ export class ReachRecord {
     return this;
   }
 
+  /** Adds a run that a strategy has decided step by step. */
   take(facts: RunFacts): void {
-    const { history, operations, struckFaults, virtualTime, activity } = facts;
+    this.takeFacts(facts);
+    const assumptions = assumptionsTriedIn(this.scenario, facts);
+    this.takeAssumptions(assumptions);
+    this.takeClaims({ faults: facts.struckFaults, assumptions });
+  }
+
+  /** Records that a strategy has made runs of its own, and has not left the seed to another one. */
+  takeStrategy(name: string): void {
+    for (const claim of claimsOf(this.scenario))
+      if (claim.kind === 'strategy' && claim.name === name) this.set('claims').add(claim.setting);
+  }
+
+  hasTried({ setting }: Claim): boolean {
+    return this.done.get('claims')?.has(setting) === true;
+  }
+
+  private takeFacts({ history, operations, struckFaults, virtualTime, activity }: RunFacts): void {
     this.takeHistory(history, operations, this.takeFaults(struckFaults, virtualTime));
     for (const node of activity?.restartedNodes ?? []) this.set('restarted').add(unitOf(this.scenario.protocol, node));
     for (const request of activity?.retriedRequests ?? []) this.set('retried').add(request);
     for (const request of activity?.offeredRequests ?? []) this.offered.add(request);
     this.takeDisks(this.disksOfServers(activity?.writtenDisks ?? []));
-    for (const name of assumptionsTriedIn(this.scenario, facts)) this.set('assumptions').add(name);
   }
 
   /**
@@ -118,12 +157,14 @@ export class ReachRecord {
     if (value > (this.scale[metric] ?? 0)) this.scale[metric] = value;
   }
 
-  private takeRecovery({ marks, activity }: RunResult, added: ScenarioRun['added']): void {
-    const { scenario } = this;
-    for (const mark of factsOf(scenario).possible.recoveryMarks ?? [])
-      if (marks.has(mark)) this.set('recoveryMarks').add(mark);
-    const disks = this.disksOfServers(activity?.writtenDisks ?? []);
-    for (const name of assumptionsTriedOn(disks, { scenario, added })) this.set('assumptions').add(name);
+  private takeAssumptions(names: readonly string[]): void {
+    for (const name of names) this.set('assumptions').add(name);
+  }
+
+  private takeClaims(injected: Injected): void {
+    for (const claim of claimsOf(this.scenario))
+      if (!this.hasTried(claim) && hasTakenEffect(claim, this.scenario, injected))
+        this.set('claims').add(claim.setting);
   }
 
   private disksOfServers(disks: readonly WrittenDisk[]): WrittenDisk[] {
@@ -133,7 +174,10 @@ export class ReachRecord {
   private takeDisks(disks: readonly WrittenDisk[]): void {
     const { scenario } = this;
     const { assumptions = [] } = factsOf(scenario).possible;
-    if (disks.length > 0) this.observed.set('assumptions', new Set([...assumptions, ...OF_PROGRAMS_WITH_FILES]));
+    if (disks.length > 0) {
+      const unclaimed = OF_PROGRAMS_WITH_FILES.filter((name) => !isClaimed(scenario, name));
+      this.observed.set('assumptions', new Set([...assumptions, ...unclaimed]));
+    }
     for (const { node, hasLostPower } of disks) {
       const unit = unitOf(scenario.protocol, node);
       getOrInsert(this.observed, 'powerFailures', () => new Set()).add(unit);

@@ -22,6 +22,9 @@ export const REACH_DIMENSIONS = [
   'assumptions',
   'recoveryMarks',
   'secondExecutions',
+  // The `setting` of each claim. A claim that `--set` has ruled out is only among the possible `ruledOutClaims`.
+  'claims',
+  'ruledOutClaims',
   // These describe only the scenario, and select the words of a short report.
   'targetPolicy',
   'excludedFaults',

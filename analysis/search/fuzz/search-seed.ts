@@ -158,6 +158,7 @@ function searchWith(
   judgeFollowUp: PlanJudge,
 ): readonly [Strategy, Attempt | Conclusion] {
   const own = judgeProposals(strategy, context, judge);
+  if (own !== null) context.reach.takeStrategy(strategy.name);
   const first = own ?? judgeProposals(dense, context, judge)!;
   // Nobody judges the run of a follow-up, so it must have no fault that is on trial.
   if (!isConclusion(first) && first.run.verdict === 'ok' && !hasSafetyTrial(context.scenario, first.plan))

@@ -40,7 +40,8 @@ export const twins = {
   plan: twinsPlan,
   weight: (scenario) => (clustersOf(scenario).length > 0 ? seedsOf('twins', scenario) : 0),
   *propose({ scenario, seed }) {
-    yield { plan: twinsPlan(scenario, seed) };
+    const plan = twinsPlan(scenario, seed);
+    if (plan.added.faults?.some((fault) => fault.do === 'twin') === true) yield { plan };
   },
   limits: ({ scenario }) => limitsOf(scenario),
 } satisfies Strategy;

@@ -5,9 +5,15 @@ export { sumOf } from './statistics.js';
 export { addedBy, type Added } from './check/added.js';
 export { bugOf } from './check/apply-checks.js';
 export type { Experiments } from './check/check.js';
-export { isPrecondition } from './check/checks-nothing.js';
 export { experimentsOf } from './check/checks.js';
-export { notCheckedIn, optional, type CheckCoverage } from './check/coverage.js';
+export {
+  asLimit,
+  coverageOf,
+  notCheckedIn,
+  optional,
+  type CheckCoverage,
+  type CoverageEntry,
+} from './check/coverage.js';
 export { disabledBug, disabledBugOfRun } from './check/disabled-bug.js';
 export { DEADLOCK, exploredProperties } from './check/explored-run.js';
 export { isAboutService, isSafety } from './check/liveness.js';
@@ -16,7 +22,6 @@ export { firstRows } from './check/outcome-comparison.js';
 export { areCheckedOnline } from './check/properties/online-properties.js';
 export { missingInput } from './check/properties/property-input.js';
 export { whyUnreadable } from './check/properties/property-signature.js';
-export { isRequestCoverage } from './check/request-coverage.js';
 export { awaitedEvents } from './check/run-state.js';
 export {
   violates,
@@ -29,7 +34,7 @@ export {
 export { openToDos } from './check/to-do.js';
 export { hasExhaustedEvents, whyHistoryUnchecked } from './check/undecided.js';
 export { Watch } from './check/watch.js';
-export { whyNeverInjected, writtenStrategyCoverage } from './check/written-faults.js';
+export { whyNeverInjected } from './check/written-faults.js';
 
 export { wipeableNodesOf } from './description/assumptions.js';
 export { claimsOf, type Claim } from './description/claims.js';
@@ -70,6 +75,7 @@ export { patienceOf } from './liveness/recovery-period.js';
 export { ServiceLog } from './liveness/service-log.js';
 
 export { untriedAssumptions, type UntriedAssumption } from './reach/assumptions-reach.js';
+export { claimGaps } from './reach/claim-gaps.js';
 export { reachGaps, scaleGaps } from './reach/gaps.js';
 export { ReachRecord, type RunFacts } from './reach/reach-record.js';
 export { addedReach, type Reach } from './reach/reach.js';
@@ -118,10 +124,13 @@ export { drawEnvironment, variedOptions, withEnvironment } from './swarm/swarm-e
 export { atFullLength, NO_ADDITIONS, type SwarmPlan } from './swarm/swarm-plan.js';
 export { roundTripsAmong, shortestWorkTime, slowestRoundTrip, workTimeAmong } from './swarm/time-scales.js';
 
+export { addedTotals, concludedTotals, totalsOfRun, type CheckTotal } from './verdict/check-totals.js';
 export { decide, failedWith, keepingViolation } from './verdict/decide.js';
-export { openPoint, type PassedEvidence } from './verdict/open-point.js';
+export { evidenceOf, merge, NO_EVIDENCE, type Evidence } from './verdict/evidence.js';
+export { gapFinding, VIOLATION } from './verdict/finding.js';
+export { CAMPAIGN, FEW_UNDECIDED, missedObligation, type Asked } from './verdict/outcome.js';
+export { checksOfRun, totalsOfGaps } from './verdict/run-evidence.js';
 export { unrepeated, violationInStep } from './verdict/unrepeated.js';
-export { isUntestedAim } from './verdict/untested-aim.js';
 
 export { stuckRuleOf } from './warnings/defects.js';
 

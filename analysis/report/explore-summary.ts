@@ -8,7 +8,10 @@ import type { Counterexample, SearchResult } from '../search/explore/search/sear
 import { stepsInWords } from '../search/explore/steps-in-words.js';
 import type { ExploreReport, SearchReport } from './json/explore-report.js';
 import { counted, grouped, many } from './text/layout.js';
-import { openPoint } from '../../harness/verdict/open-point.js';
+import { evidenceOf, type Evidence } from '../../harness/verdict/evidence.js';
+import { gapFinding, VIOLATION } from '../../harness/verdict/finding.js';
+import { ONE_RUN, outcomeFields, outcomeOf } from '../../harness/verdict/outcome.js';
+import { totalsOfGaps } from '../../harness/verdict/run-evidence.js';
 
 type FoundCounterexample = NonNullable<ExploreReport['counterexample']>;
 
@@ -102,29 +105,30 @@ export function counterexampleReport(
   return { ...common, cycle: stepsInWords(found.cycle), property: found.goal, message };
 }
 
-/** Adds the verdict and the one-sentence summary. A counterexample counts only if the engine has confirmed it. */
+/** Adds the verdict and the one-sentence summary. */
 export function exploreReport(facts: Omit<ExploreReport, 'verdict' | 'summary'>): ExploreReport {
-  const { counterexample, stopped } = facts;
-  const isViolated = counterexample !== undefined && counterexample.unconfirmed === undefined;
-  const isProved = stopped === 'exhausted' && hasChecked(facts) && facts.obstacles.length === 0;
-  const summary = summaryOf(facts);
-  if (isViolated) return { ...facts, verdict: 'violation', summary };
-  const whyUndecided = isProved || facts.from?.violates !== undefined ? openPointOf(facts) : undefined;
-  const verdict = isProved && whyUndecided === undefined ? 'ok' : 'undecided';
-  return { ...facts, verdict, ...(whyUndecided !== undefined && { whyUndecided }), summary };
+  const outcome = outcomeOf(evidenceOfExploration(facts), ONE_RUN);
+  // The summary already says why a search has not finished.
+  const fields = outcome.gap?.code === 'unfinished' ? { verdict: outcome.verdict } : outcomeFields(outcome);
+  return { ...facts, ...fields, summary: summaryOf(facts) };
 }
 
-/** Returns the reason why a search that has finished without a violation gets no ✓, if there is one. */
-function openPointOf(facts: Omit<ExploreReport, 'verdict' | 'summary'>): string | undefined {
-  const { from, samples, lacksSamples, needsClock, defaultsNotReached, notChecked } = facts;
-  if (from?.violates !== undefined) return `the repro itself violates ${from.violates}`;
+/** A counterexample counts only if the engine has confirmed it. */
+function evidenceOfExploration(facts: Omit<ExploreReport, 'verdict' | 'summary'>): Evidence {
+  const { counterexample, stopped, obstacles, from, samples, notChecked } = facts;
+  const isProved = stopped === 'exhausted' && hasChecked(facts) && obstacles.length === 0;
   const sampled = samples?.otherViolations?.map(({ property }) => property).join(', ');
-  if (sampled !== undefined) return `a sample violates ${sampled}`;
-  const open = openPoint({ notChecked }, 'campaign');
-  if (open !== undefined) return open;
-  if (needsClock) return 'clocks stood still';
-  if (defaultsNotReached) return 'below the default bounds';
-  return lacksSamples && 'too few deep samples ran; allow more --time';
+  const found = evidenceOf(
+    counterexample !== undefined && counterexample.unconfirmed === undefined && VIOLATION,
+    from?.violates === undefined
+      ? !isProved && gapFinding('unfinished')
+      : gapFinding('violation-in-repro', from.violates),
+    sampled !== undefined && gapFinding('violation-in-sample', sampled),
+    facts.needsClock === true && gapFinding('still-clocks'),
+    facts.defaultsNotReached !== undefined && gapFinding('small-bounds'),
+    facts.lacksSamples === true && gapFinding('few-samples'),
+  );
+  return { ...found, checks: totalsOfGaps(notChecked) };
 }
 
 /** A protocol that refuses every request has no deadlock, so that check alone cannot stand in for the others. */

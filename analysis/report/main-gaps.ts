@@ -1,7 +1,5 @@
 import { counted } from '../../checkers/values.js';
 import type { NotChecked } from '../../engine/index.js';
-import { isRequestCoverage } from '../../harness/check/request-coverage.js';
-import { isUntestedAim } from '../../harness/verdict/untested-aim.js';
 import {
   COMMAND_REMEDIES,
   isOfScale,
@@ -12,7 +10,7 @@ import {
 } from '../../harness/reach/gaps.js';
 import type { Reach } from '../../harness/reach/reach.js';
 import { NOT_IN_SCRIPT, NOT_TRIED } from '../../harness/fields/finding-kinds.js';
-import { isToDo } from '../../harness/check/to-do.js';
+import { CAMPAIGN, missedObligation, ONE_RUN } from '../../harness/verdict/outcome.js';
 
 interface RankedEntry extends Gap {
   /** True if the reason ends with advice, unless the scenario is built in. */
@@ -113,7 +111,8 @@ export function withUntriedCounted(notChecked: readonly NotChecked[]): NotChecke
 /** True for an entry which shows that a part of the test itself did not take place. */
 function isSkippedPart(entry: NotChecked, subject: GapSubject): boolean {
   const isSkipped = [NOT_TRIED, NOT_IN_SCRIPT].includes(entry.reason) || entry.check === 'known causes';
-  return isSkipped || isToDo(entry) || isRequestCoverage(entry) || isUntestedAim(entry, subject);
+  const isAskedFor = missedObligation(entry, subject === 'run' ? ONE_RUN : CAMPAIGN) !== undefined;
+  return isSkipped || isAskedFor || entry.code === 'to-do' || entry.code === 'request';
 }
 
 /** Removes a remedy that would need an edit of a built-in scenario. */

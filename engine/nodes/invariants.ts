@@ -25,7 +25,7 @@ const ABANDONED_MAX = 3;
 const READERS_MAX = 9;
 
 /** The reason why a run that ended early has not checked an invariant with `atEnd`. */
-export const STOPPED_BEFORE_FINAL_CHECK = 'the run stopped before its final check';
+const STOPPED_BEFORE_FINAL_CHECK = 'the run stopped before its final check';
 
 /** A group of nodes with its own invariants: an independent system, or one copy of a part. */
 interface Group {
@@ -418,11 +418,14 @@ export class Invariants implements Restorable {
   notChecked(isFinished: boolean): NotChecked[] {
     if (this.kernel.recorder.violations.length === 0) this.reportLimits();
     const noneHonest = this.kernel.nodes.byzantine.includes(0) ? null : 'no node remained honest';
-    return this.all.flatMap((checked) => {
+    return this.all.flatMap((checked): NotChecked[] => {
       if (checked.broken) return [];
-      const isCutOff = !isFinished && checked.invariant.atEnd !== undefined;
-      const reason = checked.disabled ?? noneHonest ?? (isCutOff ? STOPPED_BEFORE_FINAL_CHECK : this.vacuity(checked));
-      return reason === null ? [] : [{ check: checked.invariant.name, reason }];
+      const { name: check, atEnd } = checked.invariant;
+      const whyOff = checked.disabled ?? noneHonest;
+      const isCutOff = whyOff === null && !isFinished && atEnd !== undefined;
+      if (isCutOff) return [{ check, reason: STOPPED_BEFORE_FINAL_CHECK, code: 'cut-off' }];
+      const reason = whyOff ?? this.vacuity(checked);
+      return reason === null ? [] : [{ check, reason }];
     });
   }
 

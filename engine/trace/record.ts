@@ -6,6 +6,7 @@ import type { StackFrame } from '../../base/stack-frames.js';
 import type { Micros } from '../time.js';
 import type { DecodedMessage } from './decoded-message.js';
 import type { ProgramEffects } from './program-effects.js';
+import type { CoverageCode } from './coverage-codes.js';
 
 /** The value of `format` in the first line of a trace file. */
 export const TRACE_FORMAT = 'splitbrain-trace';
@@ -233,6 +234,8 @@ export interface PartLoad {
 export interface NotChecked {
   readonly check: string;
   readonly reason: string;
+  /** Present if the entry can bear on the outcome. Unlike `reason`, it keeps its spelling between releases. */
+  readonly code?: CoverageCode | undefined;
 }
 
 /**
@@ -304,6 +307,8 @@ export interface TraceFooter {
   readonly warnings?: readonly string[];
   /** The warnings that the scenario must answer. Omitted if there are none. */
   readonly questions?: readonly string[];
+  /** Present if the checks have passed, but the outcome is undecided: the main reason for that. */
+  readonly whyUndecided?: string;
   /** Present if the scenario has `parts`. */
   readonly parts?: readonly PartLoad[];
 }

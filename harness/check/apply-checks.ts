@@ -9,7 +9,7 @@ import { finalReadsStalls } from './final-reads-coverage.js';
 import type { Check, CheckResult, FinishedRun } from './check.js';
 import { checksOf, namesOfChecks } from './checks.js';
 import { isAsWritten, provenCoverage, triesCorruptions } from './corruptions.js';
-import { coverageOf, optional, type CheckCoverage } from './coverage.js';
+import { asLimit, coverageOf, type CheckCoverage } from './coverage.js';
 import { withEnvironment } from '../swarm/swarm-environment.js';
 import { recoveryStart } from '../liveness/recovery-period.js';
 import { whyNoMajority } from '../liveness/progress.js';
@@ -18,7 +18,6 @@ import { whyUnchecked } from './undecided.js';
 import { NO_BUG, type Scenario } from '../schema/scenario.js';
 import type { OnlineFindings, Watch } from './watch.js';
 import { type JudgedRun, type RunOptions } from './scenario-run.js';
-import { whyUnmeasured } from './unmeasured-checks.js';
 
 type EndedWatch = Pick<Watch, 'events' | 'findings'> & Partial<Pick<Watch, 'hasRecovered'>>;
 
@@ -133,9 +132,12 @@ function whyUnfinished({ result, isComplete }: FinishedRun, results: readonly Ch
 /** Lists the checks that `history: measured` has removed. They remain in the input, and their names need no parsing. */
 function unmeasuredChecks(scenario: Scenario): CheckCoverage[] {
   if (scenario.history !== 'measured') return [];
-  return namesOfChecks({ ...scenario, ...scenario.input } as Scenario).map((name) =>
-    optional(name, whyUnmeasured(scenario.notChecked)),
-  );
+  const reason = 'history is "measured", so operations and events are not kept';
+  const isAccepted = scenario.notChecked?.['history'] !== undefined;
+  const gap = isAccepted
+    ? { reason }
+    : ({ reason: `${reason}; to accept that, set notChecked.history to your reason`, code: 'unmeasured' } as const);
+  return namesOfChecks({ ...scenario, ...scenario.input } as Scenario).map((check) => asLimit({ check, ...gap }));
 }
 
 function stallsOf({ scenario, result, workload, recoveryFrom }: FinishedRun): Stall[] {

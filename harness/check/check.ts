@@ -16,7 +16,13 @@ import type { CheckCoverage, RemovalResult } from './coverage.js';
 /** Returns the checks of one kind that a scenario has. `checks.ts` lists the kinds. */
 export type CheckKind = (scenario: Scenario) => readonly Check[];
 
-/** One thing that a scenario requires of every run, apart from the invariants, which the engine checks. */
+/**
+ * One thing that a scenario requires of every run, apart from the invariants, which the engine checks.
+ *
+ * Most checks have only `name`, `stage`, `judge` and `corruptions`. For example, `progress` judges a run by whether a
+ * request succeeded after the faults. Its corruption is the same run with every request timed out, which `judge` must
+ * reject, or the pass would mean nothing. Only `model: self`, which makes runs of its own, has the other members.
+ */
 export interface Check {
   /** The name in reports. Absent if `judge` examines nothing that the scenario asks for. */
   readonly name?: string | undefined;
@@ -26,7 +32,7 @@ export interface Check {
    */
   readonly stage: 'history' | 'outcomes' | 'events' | 'service';
   judge(run: FinishedRun): CheckResult;
-  /** Returns the evidence that the check can fail. Only a deferred check omits it, and tries its own corruptions. */
+  /** Returns altered copies of a run that has passed, to show that the check can fail. Only a deferred check omits it, and tries its own corruptions. */
   corruptions?(run: FinishedRun, passed: CheckResult): Corruptions;
   /**
    * For a check that makes runs of its own. It is called while the nodes still exist, unless the caller has only a
@@ -37,7 +43,7 @@ export interface Check {
   configure?(config: SimulationConfig): SimulationConfig;
   /** Present if the check chooses the operations and faults of each run, in place of the workload and the swarm. */
   readonly experiments?: Experiments | undefined;
-  /** Present if the check compares every request, and so decides how a run counts towards a campaign's reach. */
+  /** Present if the check compares every request, and so decides which faults and requests a campaign has tried. */
   readonly reach?: CheckReach;
 }
 
@@ -47,6 +53,7 @@ export interface Experiments {
   plainRun(seed: string): Added;
 }
 
+/** Corrections to the record of what a campaign has tried. */
 export interface CheckReach {
   /** True if a fault only chooses an interleaving, and so does not count as a fault. */
   isInterleaving(fault: Fault): boolean;
@@ -56,12 +63,13 @@ export interface CheckReach {
   readonly neverSucceeded: readonly string[];
 }
 
+/** The test of a check that has passed. If the check fails it, a report lists the check as not checked. */
 export interface Corruptions {
   /** Copies of a passing run that a broken system could have produced. `judge` must reject at least one. */
   readonly copies: Iterable<FinishedRun>;
   /** Explains why `judge` rejects none. */
   readonly unnoticed: () => Unnoticed;
-  /** Further copies for each request that updates. They do not affect the verdict. */
+  /** For each request that updates, copies that lack its effect. They show whether a lost `append` would be seen. */
   readonly removals?: Iterable<Omit<RemovalResult, 'isNoticed'> & { readonly copies: Iterable<FinishedRun> }>;
 }
 
@@ -74,6 +82,7 @@ interface Unnoticed {
   readonly lesser?: { readonly copies: Iterable<FinishedRun>; readonly gap: NotChecked };
 }
 
+/** The second half of `Check.defer`. It returns the run with the check's violations and coverage added. */
 export type DeferredCheck = (run: RunEvidence, config: SimulationConfig, options: RunOptions) => RunEvidence;
 
 /** The facts about a run that checks examine. */
@@ -103,6 +112,7 @@ export interface FinishedRun {
   readonly isCorrupted?: boolean;
 }
 
+/** The answer of `Check.judge`. */
 export interface CheckResult {
   readonly violations: readonly Violation[];
   /** The check's own entry, followed by those of its limits. */

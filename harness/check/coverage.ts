@@ -8,6 +8,7 @@ import { beforeFinalReads } from '../description/final-reads.js';
 import { replicasOf } from '../schema/failover-problems.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { writtenFaultCoverage } from './written-faults.js';
+import type { CoverageCode } from '../../engine/trace/coverage-codes.js';
 
 /** One check of a run: an invariant, a consistency level, a property, or progress. */
 export interface CheckCoverage {
@@ -15,6 +16,8 @@ export interface CheckCoverage {
   readonly check: string;
   /** The reason why the check was not performed, or null if it was. */
   readonly reason: string | null;
+  /** See `NotChecked.code`. */
+  readonly code?: CoverageCode | undefined;
   /**
    * True if the scenario requests the check and neither disables it nor sets `requireInput: false`. A run is
    * `undecided` if it produced nothing for a required check to examine.
@@ -28,6 +31,8 @@ export interface CheckCoverage {
   /** For a model that rejected a corrupted copy: whether it also notices the removal of each request's updates. */
   readonly removals?: readonly RemovalResult[];
 }
+
+export type CoverageEntry = Pick<CheckCoverage, 'check' | 'reason' | 'code'>;
 
 /** The answer of a check to a history that lacks updates of one request. */
 export interface RemovalResult {
@@ -47,27 +52,27 @@ export function coverageOf(
   results: RunResults,
   ofChecks: readonly CheckCoverage[],
 ): CheckCoverage[] {
-  const idle = new Map(results.result.invariantsNotChecked.map(({ check, reason }) => [check, reason]));
-  const invariants = (scenario.protocol.invariants ?? []).map(({ name, isRequired }) =>
-    (isRequired ? required : optional)(name, idle.get(name) ?? null),
-  );
+  const idle = new Map(results.result.invariantsNotChecked.map((entry) => [entry.check, entry]));
+  const invariants = (scenario.protocol.invariants ?? []).map(({ name, isRequired = false }) => ({
+    check: name,
+    reason: null,
+    ...idle.get(name),
+    isRequired,
+  }));
   const requests =
     results.result.ending === 'violation' ? [] : requestCoverage(scenario, beforeFinalReads(results.result).history);
   const finalReads = finalReadsCoverage(scenario, results.result);
-  const reportedNotChecked = (results.result.reportedNotChecked ?? []).map(({ check, reason }) =>
-    optional(check, reason),
-  );
   return withUniqueNames([
     ...invariants,
     ...ofChecks,
-    ...membershipCoverage(scenario, results.result).map(([check, reason]) => optional(check, reason)),
+    ...membershipCoverage(scenario, results.result).map(asLimit),
     ...(results.result.warmUp ? [required('warm start', whyCold(results.result))] : []),
     ...requests,
     ...finalReads,
     ...failoverCoverage(scenario, results.result.marks.has('promoted')),
     ...writtenFaultCoverage(scenario, results.result),
-    ...reportedNotChecked,
-    ...runLimits(scenario, results).map(({ check, reason }) => optional(check, reason)),
+    ...(results.result.reportedNotChecked ?? []).map(asLimit),
+    ...runLimits(scenario, results).map(asLimit),
   ]);
 }
 
@@ -88,8 +93,20 @@ export function failoverCoverage(scenario: Scenario, hasPromoted: boolean): Chec
 }
 
 /** Returns the checks that were not performed, in the form that reports use. */
-export function notCheckedIn(coverage: readonly CheckCoverage[]): NotChecked[] {
-  return coverage.flatMap(({ check, reason }) => (reason === null ? [] : [{ check, reason }]));
+export function notCheckedIn(coverage: readonly CoverageEntry[]): NotChecked[] {
+  return coverage.flatMap(({ check, reason, code }) =>
+    reason === null ? [] : [{ check, reason, ...(code && { code }) }],
+  );
+}
+
+/** Returns the coverage for an entry that no scenario can require. */
+export function asLimit({ check, reason, code }: CoverageEntry): CheckCoverage {
+  return { check, reason, isRequired: false, ...(code && { code }) };
+}
+
+/** True for an entry that says whether something took place. Reports list it only if it did not, and never as a check. */
+export function isPrecondition({ code }: Pick<CoverageEntry, 'code'>): boolean {
+  return code === 'request' || code === 'written-fault';
 }
 
 export function optional(check: string, reason: string | null): CheckCoverage {

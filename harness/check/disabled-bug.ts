@@ -3,8 +3,6 @@ import { partsOf } from '../../engine/layout/parts-of.js';
 import { splitQualified } from '../../engine/protocol/system-layout.js';
 import type { ScenarioRun } from './scenario-run.js';
 
-const PLANTED_BUG = 'the planted bug ';
-
 /** The fields that a scenario and a simulation's configuration have in common. */
 interface Configured extends Pick<SimulationConfig, 'protocol' | 'nodes'> {
   readonly options?: SimulationConfig['options'] | undefined;
@@ -27,18 +25,15 @@ export function disabledBug(config: Configured, bug: string | undefined): NotChe
   });
   const [reason] = reasons;
   if (reason === undefined || reason === null || reasons.includes(null)) return [];
-  return [{ check: PLANTED_BUG + bug, reason: `it is disabled, because ${reason}` }];
+  return [{ check: `the planted bug ${bug}`, reason: `it is disabled, because ${reason}`, code: 'disabled-bug' }];
 }
 
 /** Like `disabledBug`, for a passing run with the options and the faults that were added to its scenario. */
-export function disabledBugOfRun({ scenario, added, bug, verdict }: ScenarioRun): NotChecked[] {
-  if (verdict !== 'ok') return [];
+export function disabledBugOfRun(run: Pick<ScenarioRun, 'scenario' | 'added' | 'bug' | 'verdict'>): NotChecked[] {
+  const { scenario, added, bug, verdict } = run;
+  if (verdict !== 'ok' || bug === undefined) return [];
   const options = { ...scenario.options, ...added.options };
   return disabledBug({ ...scenario, options, faults: [...(scenario.faults ?? []), ...(added.faults ?? [])] }, bug);
-}
-
-export function isDisabledBug({ check }: NotChecked): boolean {
-  return check.startsWith(PLANTED_BUG);
 }
 
 /** Removes this part's qualifier from a name such as `db/preVote`. */

@@ -4,8 +4,6 @@ import type { NotChecked, RunResult } from '../../engine/index.js';
 import type { Scenario } from '../schema/scenario.js';
 import { addsFaults } from '../swarm/adds-faults.js';
 
-const NO_EFFECT = 'it has no effect: ';
-
 /**
  * Lists the fields that a scenario's author has written, and that change nothing. An explicit plan has none, because
  * most of its fields were drawn.
@@ -57,9 +55,5 @@ function unmatchedLink({ network, input }: Scenario, index: number): NotChecked 
 }
 
 function entry(check: string, reason: string): NotChecked {
-  return { check, reason: NO_EFFECT + reason };
-}
-
-export function isIgnoredField({ reason }: NotChecked): boolean {
-  return reason.startsWith(NO_EFFECT);
+  return { check, reason: `it has no effect: ${reason}`, code: 'no-effect' };
 }

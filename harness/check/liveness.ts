@@ -2,10 +2,19 @@ import type { Violation } from '../../engine/index.js';
 import type { JudgedRun } from './scenario-run.js';
 import { SERVICE_WARNINGS, strictProperty, STUCK } from '../wording/warning.js';
 
-/** True if the violation outlasted a period without faults and requests, which the run itself has added to its plan. */
-export function followsRecovery({ scenario, result }: JudgedRun, { property, evidence }: Violation): boolean {
-  if (evidence !== undefined) return result.finalPhase?.isOver === true;
-  return scenario.protocol.invariants?.find(({ name }) => name === property)?.afterRecovery !== undefined;
+/**
+ * True if the violation outlasted a period without faults and requests, which the run itself has added to its plan. For
+ * example, a write is still missing in the final reads, or replicas differ after an invariant's `afterRecovery`.
+ */
+export function followsRecovery({ scenario, result }: JudgedRun, violation: Violation): boolean {
+  if (isOfHistory(violation)) return result.finalPhase?.isOver === true;
+  const invariant = scenario.protocol.invariants?.find(({ name }) => name === violation.property);
+  return invariant?.afterRecovery !== undefined;
+}
+
+/** True if a check of the clients' history has reported the violation. Only those checks attach `evidence`. */
+export function isOfHistory({ evidence }: Violation): boolean {
+  return evidence !== undefined;
 }
 
 /** True if the violation is that something had not happened by the end of the run. */

@@ -7,8 +7,6 @@ import { optionRuleOf } from '../../engine/protocol/valid-options.js';
 import { nearest } from '../nearest.js';
 import type { Scenario } from '../schema/scenario.js';
 
-const NODES_OF_OPTION = 'the nodes in the option ';
-
 type Options = Readonly<Record<string, unknown>>;
 
 /** Each run of a scenario asks again. */
@@ -24,12 +22,8 @@ export function unknownOptionNodes(scenario: Scenario): readonly NotChecked[] {
   return getOrInsert(known, scenario, () => partsOf(scenario).flatMap((part) => unknownInPart(scenario, part)));
 }
 
-export function isUnknownOptionNode({ check }: NotChecked): boolean {
-  return check.startsWith(NODES_OF_OPTION);
-}
-
 function unknownInPart(scenario: Scenario, part: Part<AnyProtocol>): NotChecked[] {
-  return Object.keys(part.protocol.validOptions ?? {}).flatMap((option) => {
+  return Object.keys(part.protocol.validOptions ?? {}).flatMap((option): NotChecked[] => {
     const rule = optionRuleOf(part.protocol, option);
     if (rule === undefined || !('nodesIn' in rule)) return [];
     // An option may also name the nodes that its part calls.
@@ -42,7 +36,7 @@ function unknownInPart(scenario: Scenario, part: Part<AnyProtocol>): NotChecked[
     if (unknown.length === 0) return [];
     const names = unknown.map((name) => JSON.stringify(name)).join(' or ');
     const reason = `there is no node ${names}; ${nearest(unknown[0]!, nodes)}`;
-    return [{ check: NODES_OF_OPTION + qualified(part.name, option), reason }];
+    return [{ check: `the nodes in the option ${qualified(part.name, option)}`, reason, code: 'unknown-node' }];
   });
 }
 

@@ -5,23 +5,17 @@ import type { History, HistoryEvent } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Scenario } from '../schema/scenario.js';
 import { hasWorkload } from '../../engine/operations/has-workload.js';
+import type { CheckCoverage } from './coverage.js';
 
-const PREFIX = 'request ';
 /** A request is considered broken, rather than unlucky, once this many operations have ended without a success. */
 const ATTEMPTS_MIN = 5;
-
-/** The coverage of one request; see `CheckCoverage`. */
-interface RequestCoverage {
-  readonly check: string;
-  readonly reason: string | null;
-  readonly isRequired: boolean;
-}
+const ANY_REQUEST = 'of any kind';
 
 /**
  * Reports whether each request of a workload of programs ever succeeded. An error in a client function only makes the
  * outcome unknown, which no check objects to, so a server on the wrong port would otherwise pass every check.
  */
-export function requestCoverage(scenario: Scenario, history: History): RequestCoverage[] {
+export function requestCoverage(scenario: Scenario, history: History): CheckCoverage[] {
   const { protocol, clients, script = [] } = scenario;
   // A run whose only requests are interventions ends whenever its user stops it.
   if (isScripted(scenario) && script.length === 0) return [];
@@ -30,27 +24,25 @@ export function requestCoverage(scenario: Scenario, history: History): RequestCo
   const listed = requestsOf(clients.operations).map(({ request }) => request);
   const requests = clients.session === undefined ? listed : history.map(({ f }) => f);
   const servesAny = history.some(isServed);
-  return [...new Set(requests)].flatMap((request): RequestCoverage[] => {
-    const check = requestCheck(request);
+  return [...new Set(requests)].flatMap((request): CheckCoverage[] => {
     const ended = history.filter(({ f, type }) => f === request && type !== 'invoke');
     if (ended.length === 0 && (servesAny || !history.some(({ f }) => f === request))) return [];
-    if (ended.some(isServed)) return [{ check, reason: null, isRequired: false }];
+    if (ended.some(isServed)) return [requestEntry(request, null)];
     // A working system may reject every request of one kind, such as each withdrawal from an empty account.
     const suspect = ended.filter(({ type }) => type === 'info');
     const reason = `never succeeded (${commonestError(ended)})`;
-    return [{ check, reason, isRequired: !servesAny || suspect.length >= ATTEMPTS_MIN }];
+    return [requestEntry(request, reason, !servesAny || suspect.length >= ATTEMPTS_MIN)];
   });
 }
 
 /** A system may refuse one kind of request by design, but a run in which it served nothing has tested nothing. */
-function anyRequestCoverage(scenario: Scenario, history: History): RequestCoverage[] {
-  const check = requestCheck('of any kind');
-  if (history.some(isServed)) return [{ check, reason: null, isRequired: false }];
+function anyRequestCoverage(scenario: Scenario, history: History): CheckCoverage[] {
+  if (history.some(isServed)) return [requestEntry(ANY_REQUEST, null)];
   const ended = history.filter(({ type }) => type !== 'invoke');
   const refused = ended.filter(({ type, error }) => type === 'fail' && error !== NOT_TAKEN);
   // A script may consist of requests that must be refused.
   if (history.length === (isScripted(scenario) ? 2 * refused.length : 0)) return [];
-  return [{ check, reason: `never succeeded (${commonestError(ended)})`, isRequired: !mayServeNothing(scenario) }];
+  return [requestEntry(ANY_REQUEST, `never succeeded (${commonestError(ended)})`, !mayServeNothing(scenario))];
 }
 
 function isScripted({ clients }: Scenario): boolean {
@@ -65,13 +57,9 @@ function mayServeNothing(scenario: Scenario): boolean {
   return isScripted(scenario) && (testsInvariants || check?.requireInput === false);
 }
 
-export function requestCheck(request: string): string {
-  return PREFIX + request;
-}
-
-/** True for the entries that `requestCheck` names. They are preconditions, so reports list them only if they do not hold. */
-export function isRequestCoverage({ check }: Pick<RequestCoverage, 'check'>): boolean {
-  return check.startsWith(PREFIX);
+/** @param reason null if the request has succeeded */
+export function requestEntry(request: string, reason: string | null, isRequired = false): CheckCoverage {
+  return { check: `request ${request}`, reason, isRequired, code: 'request' };
 }
 
 function commonestError(ended: readonly HistoryEvent[]): string {

@@ -138,7 +138,7 @@ export interface ContinuationShortcuts {
   readonly isSample?: boolean;
 }
 
-/** The outcome of a run. `undecided` means that a budget ran out or that a required check had no input. */
+/** The result of a run or a search. `undecided` means that a budget ran out or that a required check had no input. */
 export type RunVerdict = 'ok' | 'violation' | 'undecided';
 
 /** A finished run of a scenario, with the results of its checks. */
@@ -147,8 +147,16 @@ export interface ScenarioRun {
   readonly seed: string;
   readonly bug: string | undefined;
   readonly added: Added;
+  /**
+   * The result that `splitbrain run` gives: `ok` for ✓, `violation` for ✗ and `undecided` for ?. Unlike `verdict`, it
+   * heeds the scenario's `expects`, and is `undecided` if a written fault never took effect.
+   */
+  readonly outcome: RunVerdict;
+  /** The main reason for an `undecided` outcome; null for other outcomes. */
+  readonly whyUndecided: string | null;
+  /** The result of the checks alone. */
   readonly verdict: RunVerdict;
-  /** True if the outcome matches the scenario's `expects`. */
+  /** True if the verdict matches the scenario's `expects`. */
   readonly expected: boolean;
   readonly violations: readonly Violation[];
   /** The reason for an `undecided` verdict; null for other verdicts. */
@@ -198,7 +206,7 @@ export interface ScenarioRun {
 }
 
 /** All that is known about a run. It has no verdict: `decide` adds that. */
-export interface RunEvidence extends Omit<ScenarioRun, 'verdict' | 'expected'> {
+export interface RunEvidence extends Omit<ScenarioRun, 'outcome' | 'whyUndecided' | 'verdict' | 'expected'> {
   /** The findings of the continuation that fail the run, if its checks have passed. */
   readonly defects?: readonly Violation[];
 }

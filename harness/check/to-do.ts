@@ -6,20 +6,20 @@ export const TO_DO = 'to do: ';
 /** The subjects of the to-dos that ask for a check. */
 export const MISSING_CHECK = { leader: 'the agreed leader', results: 'results of requests' } as const;
 
-/** True for an open to-do. A result does not list the finished ones. */
-export function isToDo({ reason }: NotChecked): boolean {
-  return reason.startsWith(TO_DO);
-}
-
 /** Returns the limits that a scenario declares under `notChecked`, without the finished to-dos. */
 export function declaredLimits(scenario: Scenario): NotChecked[] {
   return Object.entries(scenario.notChecked ?? {})
     .filter(([check]) => !finishedToDos(scenario).includes(check))
-    .map(([check, reason]) => ({ check, reason }));
+    .map(([check, reason]) => declaredLimit(check, reason));
+}
+
+function declaredLimit(check: string, reason: string): NotChecked {
+  if (reason.startsWith(TO_DO)) return { check, reason, code: 'to-do' };
+  return check === 'results' ? { check, reason, code: 'no-check-needed' } : { check, reason };
 }
 
 export function openToDos(scenario: Scenario): NotChecked[] {
-  return declaredLimits(scenario).filter(isToDo);
+  return declaredLimits(scenario).filter(({ code }) => code === 'to-do');
 }
 
 /** Lists the subjects of the to-dos that are still in a scenario, although it now has their checks. */

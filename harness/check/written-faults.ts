@@ -5,21 +5,13 @@ import { didYouMean } from '../nearest.js';
 import type { Scenario } from '../schema/scenario.js';
 import { labelsHint } from '../wording/program-notes.js';
 import { editAdvice } from '../wording/edit-advice.js';
-
-const WRITTEN = 'the written ';
-
-/** The reason is null if the fault or the strategy has taken effect. */
-interface WrittenCoverage {
-  readonly check: string;
-  readonly reason: string | null;
-  readonly isRequired: false;
-}
+import type { CheckCoverage } from './coverage.js';
 
 /**
  * Says for each of a scenario's own faults whether a run has injected it. An explicit plan has no entries, because its
  * faults were drawn.
  */
-export function writtenFaultCoverage(scenario: Scenario, result: RunResult): WrittenCoverage[] {
+export function writtenFaultCoverage(scenario: Scenario, result: RunResult): CheckCoverage[] {
   const { faults = [], plan, notChecked = {} } = scenario;
   if (faults.length === 0 || plan !== undefined || result.ending === 'violation') return [];
   const idle = neverInjected(result);
@@ -29,19 +21,8 @@ export function writtenFaultCoverage(scenario: Scenario, result: RunResult): Wri
     const isMissed = idle.some(({ number }) => number === i) || isAfterEnd(fault, result);
     const remedy = editAdvice(scenario, `; if it need not be, add notChecked: { "${name}": REASON }`);
     const reason = isMissed ? `it was never injected: ${whyNeverInjected(i, fault, result)}${remedy}` : null;
-    return { check: `${WRITTEN}${name} (${fault.do})`, reason, isRequired: false };
+    return { check: `the written ${name} (${fault.do})`, reason, isRequired: false, code: 'written-fault' };
   });
-}
-
-/** Returns the entry for a strategy that `swarm.strategies` names. */
-export function writtenStrategyCoverage(name: string, hasApplied: boolean): WrittenCoverage {
-  const reason = hasApplied ? null : 'it found nothing to try in this system; remove it from swarm.strategies';
-  return { check: `${WRITTEN}strategy ${name}`, reason, isRequired: false };
-}
-
-/** True for the entry of a fault or a strategy that the scenario asks for. */
-export function isWritten({ check }: { readonly check: string }): boolean {
-  return check.startsWith(WRITTEN);
 }
 
 /** Fields without an effect are listed as not checked instead. */

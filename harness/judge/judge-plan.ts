@@ -1,10 +1,11 @@
 import type { NotChecked } from '../../engine/index.js';
-import { optional } from '../check/coverage.js';
+import { asLimit } from '../check/coverage.js';
 import { isSafety } from '../check/liveness.js';
 import type { ScenarioRun } from '../check/scenario-run.js';
 import type { SwarmPlan } from '../swarm/swarm-plan.js';
 import { DESIGN_ASSUMPTIONS } from './excuses.js';
 import type { JudgedSystem } from './profile.js';
+import { withOutcome } from '../verdict/decide.js';
 
 const REASONS = DESIGN_ASSUMPTIONS.flatMap(({ reasons, ...assumption }) =>
   reasons.map((reason) => ({ ...assumption, ...reason })),
@@ -41,7 +42,7 @@ export function judgePlan(plan: SwarmPlan, runner: PlanRunner, run = runner.run(
     const decisive = isLastChance ? { plan: eased, run: runner.run(eased) } : judgePlan(eased, runner);
     if (isLastChance && decisive.run.verdict === 'violation' && mayBeExcused(decisive.run)) continue;
     if ('notChecked' in excuse) return excused(decisive, excuse.notChecked(facts));
-    return { ...decisive, run: excuse.warn(run, decisive.run, runner) };
+    return { ...decisive, run: withOutcome(excuse.warn(run, decisive.run, runner)) };
   }
   return attempt;
 }
@@ -58,6 +59,6 @@ function mayBeExcused(run: ScenarioRun): boolean {
 
 /** Lists limits of the search as not checked, if the attempt passed. */
 export function withLimits({ plan, run }: Attempt, limits: readonly NotChecked[]): Attempt {
-  const coverage = [...run.coverage, ...limits.map(({ check, reason }) => optional(check, reason))];
+  const coverage = [...run.coverage, ...limits.map(asLimit)];
   return { plan, run: run.verdict === 'ok' ? { ...run, coverage } : run };
 }

@@ -11,7 +11,11 @@ import type { Replay } from './replay.js';
 import type { Specification } from './specifications/specification.js';
 import { SpecificationReplay } from './specifications/specification-replay.js';
 import { executeLine, type ScriptLine } from './step-lines.js';
-import { openPoint } from '../verdict/open-point.js';
+import { evidenceOf } from '../verdict/evidence.js';
+import { gapFinding, VIOLATION } from '../verdict/finding.js';
+import { ONE_RUN, outcomeFields, outcomeOf } from '../verdict/outcome.js';
+import { totalsOfGaps } from '../verdict/run-evidence.js';
+import type { RunVerdict } from '../check/scenario-run.js';
 
 export interface FollowOptions {
   /** The file names to use in error messages. */
@@ -42,13 +46,15 @@ interface Departure {
 }
 
 export interface Followed {
+  /** The outcome: `violation` if the counterexample is reproduced, or the protocol diverges. */
+  readonly verdict: RunVerdict;
   /** `reproduced` means that the protocol matched the model up to a step after which it violated an invariant. */
   readonly answer: 'reproduced' | 'conforms' | 'diverges' | 'undecided';
   readonly steps: number;
   /** Present if the trace shows that the model fails, for example by violating a property or by a deadlock. */
   readonly isCounterexample?: true;
   readonly departure: Departure | null;
-  /** The reason why the answer is `undecided`; otherwise null. */
+  /** The reason why the verdict is `undecided`; otherwise null. */
   readonly undecided: string | null;
   /** The variables of the model that were compared at least once. */
   readonly checked: readonly string[];
@@ -137,19 +143,25 @@ function resultOf(trace: ModelTrace, replay: Replay, steps: number, end: Stop | 
     ...openToDos(scenario),
   ];
   const notChecked = [...aims, ...account.notChecked, ...trace.leftOut];
-  const common = {
+  const stop = typeof end === 'string' ? null : end;
+  const unfinished = typeof end === 'string' ? end : account.undecided;
+  const ofFailure = trace.failure && 'the protocol conforms to a counterexample, but its failure is not reproduced';
+  const open = unfinished ?? ofFailure;
+  const evidence = evidenceOf(stop !== null && VIOLATION, open !== undefined && gapFinding('unfinished', open));
+  const checks = totalsOfGaps(notChecked);
+  const { verdict, whyUndecided = null } = outcomeFields(outcomeOf({ ...evidence, checks }, ONE_RUN));
+  if (stop === null && trace.failure !== undefined) notChecked.unshift(unreproduced(trace.failure));
+  const ifStopped = stop?.isMatch === true && !account.isPassing ? 'reproduced' : 'diverges';
+  const ifEnded = unfinished === null ? 'conforms' : 'undecided';
+  return {
+    verdict,
+    answer: stop === null ? ifEnded : ifStopped,
+    steps,
+    departure: stop?.departure ?? null,
+    undecided: whyUndecided,
     checked,
     notChecked,
     ...(inferred.length > 0 && { inferred }),
-    ...(trace.failure !== undefined && { isCounterexample: true as const }),
+    ...(trace.failure !== undefined && { isCounterexample: true }),
   };
-  if (end !== null && typeof end !== 'string') {
-    const answer = end.isMatch && !account.isPassing ? 'reproduced' : 'diverges';
-    return { answer, steps, departure: end.departure, undecided: null, ...common };
-  }
-  const ofFailure = trace.failure && 'the protocol conforms to a counterexample, but its failure is not reproduced';
-  const unfinished = end ?? account.undecided;
-  const undecided = unfinished ?? ofFailure ?? openPoint({ notChecked }, 'run') ?? null;
-  if (trace.failure !== undefined) notChecked.unshift(unreproduced(trace.failure));
-  return { answer: unfinished === null ? 'conforms' : 'undecided', steps, departure: null, undecided, ...common };
 }

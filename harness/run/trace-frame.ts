@@ -10,6 +10,13 @@ import { clientsOf } from './run.js';
 import type { ScenarioRun } from '../check/scenario-run.js';
 import { traceLayout, withTwins } from './trace-layout.js';
 import { stateText } from '../schema/state/state-lines.js';
+import { definedFields } from '../../base/maps.js';
+import { readTrace, type TraceFile } from '../../engine/trace/file.js';
+import { withCodes } from '../stored/earlier-codes.js';
+import { evidenceOf } from '../verdict/evidence.js';
+import { gapFinding } from '../verdict/finding.js';
+import { ONE_RUN, outcomeFields, outcomeOf } from '../verdict/outcome.js';
+import { totalsOfGaps } from '../verdict/run-evidence.js';
 
 /** Returns the header record for this run's trace file. */
 export function traceHeader(run: ScenarioRun, settings: Settings, level: TraceLevel): TraceHeader {
@@ -67,7 +74,7 @@ export function traceFooter(run: ScenarioRun): TraceFooter {
     total,
     ...(healthChecks && { healthChecks }),
   }));
-  return {
+  return withWhyUndecided({
     digest: run.result.digest,
     events: run.result.events,
     virtualTimeUs: run.result.virtualTime,
@@ -80,5 +87,25 @@ export function traceFooter(run: ScenarioRun): TraceFooter {
     ...(run.verdict === 'ok' && run.warnings.length > 0 && { warnings: run.warnings.map(({ message }) => message) }),
     ...(run.verdict === 'ok' && questions.length > 0 && { questions }),
     ...(parts !== undefined && { parts }),
+  });
+}
+
+/** Reads a trace file of any release, for showing its run. */
+export function readShownTrace(lines: Iterable<string>): TraceFile {
+  const trace = readTrace(lines);
+  const { header, footer } = trace;
+  // The file may have been edited.
+  const listed = Array.isArray(footer.notChecked) && {
+    notChecked: withCodes(footer.notChecked.filter(Boolean), header),
   };
+  return { ...trace, footer: withWhyUndecided({ ...footer, ...listed }) };
+}
+
+/** A page lets its user remove the expected violation, so a run that lacks it counts as passing. */
+function withWhyUndecided(footer: TraceFooter): TraceFooter {
+  const { verdict, notChecked, questions } = footer;
+  if (verdict !== 'ok') return footer;
+  const checks = Array.isArray(notChecked) ? totalsOfGaps(notChecked) : [];
+  const evidence = { ...evidenceOf(questions !== undefined && gapFinding('question')), checks };
+  return { ...footer, ...definedFields(outcomeFields(outcomeOf(evidence, ONE_RUN)), ['whyUndecided']) };
 }

@@ -7,7 +7,11 @@ import type { Result } from './actions.js';
 import { Answers } from './answer.js';
 import { readScript, type ScriptStep } from './read-script.js';
 import { StillRun } from './scripted-run.js';
-import { openPoint } from '../verdict/open-point.js';
+import { evidenceOf } from '../verdict/evidence.js';
+import { gapFinding, VIOLATION } from '../verdict/finding.js';
+import { ONE_RUN, outcomeFields, outcomeOf } from '../verdict/outcome.js';
+import { totalsOfGaps } from '../verdict/run-evidence.js';
+import type { RunVerdict } from '../check/scenario-run.js';
 
 /** Options for `runScript`. */
 export interface ScriptOptions {
@@ -31,6 +35,8 @@ export interface ScriptDifference {
 export interface ScriptOutcome {
   /** The script with each action's expected output replaced by its actual output. */
   readonly text: string;
+  /** The outcome: `violation` for a mismatch. */
+  readonly verdict: RunVerdict;
   /** The first mismatch; null if all output was as expected. */
   readonly difference: ScriptDifference | null;
   /**
@@ -86,12 +92,18 @@ export function runScript(text: string, { file = 'script', protocolNamed, host }
   }
   notChecked.push(...notCheckedIn(run.judged?.coverage ?? []));
   const ofOutput = compared === 0 ? whyNothingCompared(steps) : whyChecksUndecided(run);
-  const undecided = ofOutput ?? openPoint({ notChecked }, 'run') ?? null;
+  const evidence = evidenceOf(
+    difference !== null && VIOLATION,
+    ofOutput !== null && gapFinding('unfinished', ofOutput),
+  );
+  const checks = totalsOfGaps(notChecked);
+  const { verdict, whyUndecided = null } = outcomeFields(outcomeOf({ ...evidence, checks }, ONE_RUN));
   return {
     text: [...written, ...lines.slice(next)].join('\n'),
+    verdict,
     difference,
     notChecked,
-    undecided: difference === null ? undecided : null,
+    undecided: whyUndecided,
     steps: steps.length,
     seed,
     bug,

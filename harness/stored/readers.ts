@@ -6,6 +6,7 @@ import { jsonOr } from '../../checkers/values.js';
 import type { TraceHeader } from '../../engine/index.js';
 import { isEarlier, type StoredLabel } from './runtime-version.js';
 import { withTargetKey } from '../../engine/faults/earlier-key.js';
+import { withCodes } from './earlier-codes.js';
 
 /** The last planner of release 1.x, and the runtime version that belongs to it. */
 const LAST_PLANNER = { planner: 11, runtimeVersion: 10 };
@@ -108,12 +109,19 @@ export function upgradedStep(step: unknown): unknown {
   return hand === undefined ? fields : { ...fields, check: { action: hand, ...check } };
 }
 
-/**
- * Converts the content of a campaign file. Its key gets one label in place of a planner and a runtime version. The
- * commits before 1.0 shared one `version`, so an earlier planner becomes a part of that field.
- */
+/** Converts the content of a campaign file. */
 export function upgradedCampaign(stored: UnknownRecord): UnknownRecord {
-  const content = withUpgradedRepros(stored) as UnknownRecord;
+  const content = withOneLabel(withUpgradedRepros(stored) as UnknownRecord);
+  const { key, tally } = content;
+  if (!isRecord(key) || !isRecord(tally) || tally['checks'] === undefined) return content;
+  return { ...content, tally: { ...tally, checks: withCodes(tally['checks'], key) } };
+}
+
+/**
+ * Gives a campaign's key one label in place of a planner and a runtime version. The commits before 1.0 shared one
+ * `version`, so an earlier planner becomes a part of that field.
+ */
+function withOneLabel(content: UnknownRecord): UnknownRecord {
   const { key } = content;
   if (!isRecord(key) || !isRecord(key['settings']) || !/^[01]\./.test(String(key['version']))) return content;
   const { planner, version, settings } = key;

@@ -4,14 +4,27 @@ import { optional } from '../check/coverage.js';
 import type { RunEvidence, RunOptions, ScenarioRun } from '../check/scenario-run.js';
 import { unrepeated } from './unrepeated.js';
 import { asViolation, DEFECTS, forbids, WARNING_KINDS, type Warning } from '../wording/warning.js';
+import { ONE_RUN, outcomeFields, outcomeOf } from './outcome.js';
+import { evidenceOfRun, type DecidedRun } from './run-evidence.js';
+import { isOfHistory } from '../check/liveness.js';
 
 /** The options of a run that bear on its verdict. The scenario adds `strict` and `expects`. */
 export type Policy = Pick<RunOptions, 'sought' | 'warnings' | 'waives'>;
 
 const WAIVED = 'a shrunk run may lack the operations or the random choices that this needs';
 
-/** Turns the evidence of a run into its verdict. No other function writes one. */
+/** Turns the results of a run's checks into its verdict and its outcome. */
 export function decide(collected: RunEvidence, policy: Policy = {}): ScenarioRun {
+  return withOutcome(withVerdict(collected, policy));
+}
+
+/** Gives a run its outcome, which must be renewed if the run gains a question. */
+export function withOutcome(run: DecidedRun): ScenarioRun {
+  const { verdict: outcome, whyUndecided = null } = outcomeFields(outcomeOf(evidenceOfRun(run), ONE_RUN));
+  return { ...run, outcome, whyUndecided: run.undecided ?? whyUndecided };
+}
+
+function withVerdict(collected: RunEvidence, policy: Policy): DecidedRun {
   const { defects: _, ...run } = withoutWaived(withDefects(collected, policy), policy);
   const { scenario, violations } = run;
   const sought = typeof scenario.expects === 'object' ? scenario.expects.violation : undefined;
@@ -37,7 +50,7 @@ export function keepingViolation(run: ScenarioRun, seen: RecordedViolation | und
 /** One step can break several invariants, and one history several rules of its check. */
 function isSameFailure(a: Violation, b: Violation): boolean {
   if (a.property === b.property) return true;
-  if (a.evidence !== undefined) return b.evidence !== undefined && a.part === b.part;
+  if (isOfHistory(a)) return isOfHistory(b) && a.part === b.part;
   return a.event !== undefined && b.event !== undefined && a.time === b.time && a.node === b.node;
 }
 
@@ -53,7 +66,7 @@ function withDefects(run: RunEvidence, policy: Policy): RunEvidence {
   if (forbidden.length > 0 && (ofChecks.length === 0 || hasSoughtRule))
     return { ...run, violations: [...moved(forbidden), ...ofChecks], warnings: without(forbidden) };
   if (ofChecks.length === 0) {
-    const isDefect = (warning: Warning): boolean => defects.some(({ message }) => warning.message.startsWith(message));
+    const isDefect = (warning: Warning): boolean => defects.some(({ cause }) => cause === warning.cause);
     return { ...run, violations: defects, warnings: without(warnings.filter(isDefect)) };
   }
   // Beside a failure, the other findings explain it. An expected violation must not hide a further defect.

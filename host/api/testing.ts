@@ -157,7 +157,7 @@ export async function expectFixed(
     for (const note of notes) testConsole().warn(`${scenario.name}: ${note}`);
     const passed = await simulate(asSaved, () => passingRun(asSaved, repro, advice));
     if (runs > 1) await testFix(scenario, repro, runs, advice);
-    else testOneRun(asSaved, repro, passed);
+    else testOneRun(asSaved, repro, decided(passed));
   } catch (error) {
     throw withCallerStack(callers, error);
   }
@@ -172,7 +172,7 @@ function adviceFor(called: string, page: string | undefined): Advice {
 function checkRun(scenario: Scenario, run: OneRun, page: string | undefined, called: string): void {
   const repro = reproOfRun(scenario, run);
   const advice = adviceFor(called, page);
-  expectCoverage(scenario, passingRun(scenario, repro, advice));
+  expectCoverage(scenario, decided(passingRun(scenario, repro, advice)));
   if (repro.property !== undefined && isEarlier(repro))
     testEarlierRun(scenario, repro, defaultRuns(scenario, repro), advice);
 }
@@ -181,6 +181,12 @@ function defaultRuns({ protocol }: Scenario, repro: Repro): number {
   // Only an exploration checks these, so further seeds could confirm nothing.
   if (repro.explored !== undefined && exploredProperties(protocol).includes(repro.property!)) return 1;
   return runsOfTest(nodeKindOf(protocol).needsMacrotask, originOf(repro));
+}
+
+/** @throws ScenarioFailure if a run that has not failed gets ?, for example because a written fault never took effect */
+function decided(run: ScenarioRun): ScenarioRun {
+  if (run.outcome === 'undecided') throw new ScenarioFailure(`? ${run.scenario.name}: undecided: ${run.whyUndecided}`);
+  return run;
 }
 
 /** @throws ScenarioFailure if the repro fails */

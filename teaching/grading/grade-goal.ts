@@ -3,6 +3,9 @@ import type { Repro } from '../../analysis/diagnosis/index.js';
 import type { SeedOutcome } from '../../analysis/search/index.js';
 import { DETERMINISM } from '../../harness/verdict/unrepeated.js';
 import { isAboutData } from './crash-blame.js';
+import { merge } from '../../harness/verdict/evidence.js';
+import { ONE_RUN, outcomeFields, outcomeOf } from '../../harness/verdict/outcome.js';
+import { evidenceOfSeed } from '../../harness/verdict/run-evidence.js';
 
 /** Runs a submission in the scenario of one goal. */
 export interface GoalRunner {
@@ -32,7 +35,7 @@ export interface Miss {
   readonly seed: string;
   readonly property: string | null;
   readonly message: string;
-  /** Null if the run did not finish. */
+  /** Null if no run has failed a check. */
   readonly repro: Repro | null;
 }
 
@@ -64,6 +67,7 @@ export async function gradeGoal(
   if (lost !== null) return { runs: outcomes.length + 1, missed: missed.length + 1, first: missed[0] ?? lost };
   const refused = await externalState(runner, outcomes.at(-1)!);
   if (refused !== null) return { refused };
+  if (missed.length === 0) missed.push(...untested(outcomes));
   const first = (await missWithoutCrashes(runner, missed)) ?? missed[0] ?? null;
   return { runs: outcomes.length, missed: missed.length, first };
 }
@@ -85,10 +89,14 @@ async function outcomesOf(runner: GoalRunner, seeds: readonly string[], stopsAtM
   return { outcomes, lost: null };
 }
 
-export function missOf({ seed, property, message, verdict, repro }: SeedOutcome): Miss {
-  // A run is undecided either because it exhausted its budget or because one of the goal's checks had no input. Only
-  // the first case suggests an endless run.
-  const isEndless = verdict === 'undecided' && !message?.includes(' was not checked: ');
+/** Returns a miss if seeds that have all passed get no ✓, for example because the goal's crash never found a leader. */
+function untested(outcomes: readonly SeedOutcome[]): Miss[] {
+  const { whyUndecided } = outcomeFields(outcomeOf(outcomes.map(evidenceOfSeed).reduce(merge), ONE_RUN));
+  if (whyUndecided === undefined) return [];
+  return [{ seed: outcomes[0]!.seed, property: null, message: `undecided: ${whyUndecided}`, repro: null }];
+}
+
+export function missOf({ seed, property, message, isEndless, repro }: SeedOutcome): Miss {
   const says = isEndless ? `${message}: check whether messages keep triggering further messages forever` : message;
   return { seed, property, message: says ?? '', repro };
 }

@@ -4,7 +4,7 @@ import { formatFrame } from '../../base/stack-frames.js';
 import type { Published } from '../../analysis/report/embed/embed-run.js';
 import { describeViolation } from '../../analysis/report/model/sentences.js';
 import { isOriginalRun } from '../../analysis/report/model/original-run.js';
-import { openPointOf, shownVerdict, violationsText } from '../../analysis/report/model/shown-verdict.js';
+import { shownVerdict, violationsText } from '../../analysis/report/model/shown-verdict.js';
 import { BrandLink } from '../widgets/brand.js';
 import { ExportMenu } from './export-menu.js';
 import { SettingsMenu } from './settings-menu.js';
@@ -120,9 +120,8 @@ function VerdictBadge(): JSX.Element {
 }
 
 function verdictSuffix(footer: TraceFooter): string {
-  const { verdict, ending, notChecked = [], stalls, warnings = stalls } = footer;
-  const open = verdict === 'ok' ? openPointOf(footer) : undefined;
-  if (open !== undefined) return `: ${open}`;
+  const { verdict, ending, notChecked = [], stalls, warnings = stalls, whyUndecided } = footer;
+  if (whyUndecided !== undefined) return `: ${whyUndecided}`;
   if (warnings !== undefined) return `, but ${counted(warnings.length, 'warning')}`;
   if (ending !== 'finished' && ending !== 'violation') return ` (${ending.replaceAll('-', ' ')})`;
   return verdict === 'ok' && notChecked.length === 0 ? ': no violation found' : '';

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { isOriginalRun } from '../../analysis/report/model/original-run.js';
-import { shownVerdict, violationsText } from '../../analysis/report/model/shown-verdict.js';
+import { violationsText } from '../../analysis/report/model/shown-verdict.js';
 import { storePairOf } from '../../scenarios/cap/store-pair.js';
 import { runTitle } from '../../teaching/catalogue/titles.js';
 import { useRun, useRunComputed } from '../view/view-context.js';
@@ -53,7 +53,7 @@ function ViolationBadge(): JSX.Element | null {
     const reached = footer.violations.filter((one) => model.placeOf(one) <= player.cursor.value);
     if (reached.length > 0) return `✗ ${violationsText(reached)}`;
     const isOver = player.cursor.value === model.events.length - 1;
-    return isOver && footer.verdict === 'ok' && shownVerdict(footer) === 'undecided' ? '? undecided' : '';
+    return isOver && footer.whyUndecided !== undefined ? '? undecided' : '';
   }).value;
   return text === '' ? null : (
     <p class="stage-violation" data-testid="verdict">

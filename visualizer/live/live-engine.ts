@@ -1,4 +1,4 @@
-import { readTrace, UsageError, type PendingLook, type RunPosition, type TraceFile } from '../../engine/index.js';
+import { UsageError, type PendingLook, type RunPosition, type TraceFile } from '../../engine/index.js';
 import { readRepro, type Repro } from '../../analysis/diagnosis/index.js';
 import { PURPOSE } from '../../harness/run/purpose.js';
 import { catalogueOverview, type CatalogueOverview } from '../../teaching/catalogue/overview.js';
@@ -61,6 +61,7 @@ import type { RunVerdict } from '../../harness/check/scenario-run.js';
 import { fileKind, unknownFileError } from '../../analysis/diagnosis/repro/file-kind.js';
 import { differenceFromRepro } from '../../analysis/diagnosis/repro/saved-run-difference.js';
 import { needsCommand, readDroppedScenario } from './dropped-scenario.js';
+import { readShownTrace } from '../../harness/run/trace-frame.js';
 
 /** The run that results when the user intervenes, for example by crashing a node. */
 export interface ChangedRun {
@@ -189,7 +190,7 @@ export class LiveEngine {
   read(text: string, file: string): FileContent {
     switch (fileKind(file, text)) {
       case 'trace': {
-        const trace = readTrace(text.split('\n'));
+        const trace = readShownTrace(text.split('\n'));
         return ofTrace(trace, trace.header.file === undefined || this.own.has(trace.header.scenario));
       }
       case 'repro':

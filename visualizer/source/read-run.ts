@@ -305,6 +305,7 @@ function readFooter(footer: unknown, events: readonly TraceEvent[], notices: str
     // In older traces, stalls are the only warnings.
     ...(isStrings(given['stalls']) ? { stalls: given['stalls'], warnings: given['stalls'] } : {}),
     ...(isStrings(given['warnings']) ? { warnings: given['warnings'] } : {}),
+    ...(typeof given['whyUndecided'] === 'string' ? { whyUndecided: given['whyUndecided'] } : {}),
     ...(areLoads(given['parts']) ? { parts: given['parts'] } : {}),
   };
 }

@@ -1,4 +1,4 @@
-import { levelCoverage, notCheckedIn } from '../../../harness/check/coverage.js';
+import { isPrecondition, levelCoverage, notCheckedIn } from '../../../harness/check/coverage.js';
 import { runGaps } from '../../../harness/reach/gaps.js';
 import { ReachRecord } from '../../../harness/reach/reach-record.js';
 import { disabledBugOfRun } from '../../../harness/check/disabled-bug.js';
@@ -6,7 +6,8 @@ import type { ScenarioRun } from '../../../harness/index.js';
 import type { RunReport } from './reports.js';
 import { TIMED_OUT } from '../../../engine/operations/is-served.js';
 import { errorKey, oneLine } from '../../../harness/wording/warning-text.js';
-import { isPrecondition } from '../../../harness/check/checks-nothing.js';
+import { claimGaps } from '../../../harness/reach/claim-gaps.js';
+import { ONE_RUN } from '../../../harness/verdict/outcome.js';
 
 const ERRORS_MAX = 3;
 
@@ -22,7 +23,12 @@ export function checksReport(
   const reach = run.verdict === 'violation' ? undefined : new ReachRecord(run.scenario).takeRun(run).reach();
   return {
     checked: checkedBy(run),
-    notChecked: [...disabledBugOfRun(run), ...idle, ...(reach === undefined ? [] : runGaps(reach, idle))],
+    notChecked: [
+      ...disabledBugOfRun(run),
+      ...idle,
+      ...(reach ? runGaps(reach, idle) : []),
+      ...claimGaps(reach, ONE_RUN),
+    ],
     ...(reach && { reach }),
     ...(run.warnings.length > 0 && { warnings: run.warnings }),
     ...(errors.length > 0 && { errors }),

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { REACH_DIMENSIONS, SCALE_METRICS } from '../../../harness/reach/reach.js';
 import { CELL_STATUSES } from '../../../harness/fields/finding-kinds.js';
 import { WARNING_KINDS } from '../../../harness/wording/warning.js';
+import { COVERAGE_CODES } from '../../../engine/trace/coverage-codes.js';
 
 /* Fields that several reports share. */
 
@@ -116,7 +117,12 @@ export const stalledRuns = objects({
   .optional()
   .describe('The runs that passed although a kind of request or a part stalled. Absent if there are none');
 
-export const notChecked = objects({ check: z.string(), reason: z.string() }).describe(
+export const coverageCode = z
+  .enum(COVERAGE_CODES)
+  .optional()
+  .describe('The kind of an entry that can bear on the outcome. Unlike the reason, it keeps its spelling');
+
+export const notChecked = objects({ check: z.string(), reason: z.string(), code: coverageCode }).describe(
   'Checks that were disabled or had no data to examine',
 );
 

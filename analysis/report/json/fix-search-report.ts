@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { reproOriginSchema } from '../../../harness/schema/repro-origin-schema.js';
-import { assumes, count, objects, outsideState } from './fields.js';
+import { notChecked, assumes, count, objects, outsideState } from './fields.js';
 
 export const fixSearchShape = z.object({
   result: z
@@ -27,7 +27,7 @@ export const fixSearchShape = z.object({
     repro: z.string().describe('The path of the new repro'),
     unwritten: z.string().optional().describe('The reason why the repro could not be written'),
   }).describe("The first failure of each property, starting with the repro's own if it was found"),
-  notChecked: objects({ check: z.string(), reason: z.string() }).describe('Gaps that could hide the failure'),
+  notChecked: notChecked.describe('Gaps that could hide the failure'),
   undecided: z
     .object({ count, seed: z.string(), reason: z.string() })
     .optional()

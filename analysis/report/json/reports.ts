@@ -141,8 +141,9 @@ export const runShape = z.object({
   bug: z.string().optional(),
   nodes: count,
   clients: count,
+  outcome: verdict.describe('✓, ✗ or ?, which gives the exit status. An expected violation is ok'),
   verdict,
-  expected: z.boolean().describe("True if the outcome matches the scenario's expectation"),
+  expected: z.boolean().describe("True if the verdict matches the scenario's expectation"),
   expects: z.string(),
   digest,
   events: count,
@@ -389,7 +390,7 @@ const verifyReportShape = z.object({
   events: count,
   same: z.boolean(),
   rule: z.string().optional().describe('The rule that a handler violated'),
-  undecided: z.string().optional().describe('The reason why the runs cover no request'),
+  undecided: z.string().optional().describe('The reason why the runs are undecided'),
   notChecked: z.string().optional().describe('The reason why state outside the nodes was not looked for'),
   difference: z.string().nullable().describe('The handler that violated a rule, or the first event that differs'),
   violation: z.string().optional().describe('The invariant that the runs violate, unless the scenario expects that'),
@@ -397,6 +398,7 @@ const verifyReportShape = z.object({
 
 export const verifyShape = z.object({
   scenario: z.string(),
+  verdict: verdict.describe('The outcome: ✓, ✗ or ?'),
   runs: count,
   differences: listOf(verifyReportShape),
   reports: listOf(verifyReportShape),

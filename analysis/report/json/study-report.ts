@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { count, listOf, objects, strings } from './fields.js';
+import { count, listOf, objects, strings, verdict } from './fields.js';
 
 const estimate = z
   .object({ mean: z.number().nullable(), low: z.number().nullable(), high: z.number().nullable() })
@@ -62,9 +62,10 @@ const serviceWarning = z.object({
       'unanswered',
       'hidden-outages',
       'skipped-loss',
+      'undecided',
     ])
     .describe(
-      'Service stopped for good; the uptime exceeds the time with a quorum; the fractions of requests and of time differ; skipping steady periods may have affected the metrics; the checks did not see the skipped time; runs ended early; nothing checks the replies; a kind of request, a group or a site got much less service than another; the protocol did not complete a replacement; failed runs left a kind of placement unsimulated, or the runs contradict the count; the protocol lost data of which a copy survived; the size of the study limits the lower end of a mean time to data loss; runs violated a property; few runs measured an outage or a mark; the values of a metric have two peaks; runs had a warning of their own; many requests were still waiting at the end; the common threshold hides outages; or time with message loss was skipped',
+      'Service stopped for good; the uptime exceeds the time with a quorum; the fractions of requests and of time differ; skipping steady periods may have affected the metrics; the checks did not see the skipped time; runs ended early; nothing checks the replies; a kind of request, a group or a site got much less service than another; the protocol did not complete a replacement; failed runs left a kind of placement unsimulated, or the runs contradict the count; the protocol lost data of which a copy survived; the size of the study limits the lower end of a mean time to data loss; runs violated a property; few runs measured an outage or a mark; the values of a metric have two peaks; runs had a warning of their own; many requests were still waiting at the end; the common threshold hides outages; time with message loss was skipped; or a configuration is undecided, so the exit status is 3',
     ),
   message: z.string(),
   configurations: strings,
@@ -177,6 +178,7 @@ const metric = z.object({
 /** The output of `study --json`. */
 export const studyShape = z.object({
   name: z.string(),
+  verdict: verdict.describe('The outcome: ✓, ✗ or ?'),
   seeds: count,
   trace: trace.optional().describe('The failure trace that the protocols faced, if the study names one'),
   threshold: threshold.optional().describe('The threshold of the outages, which all configurations share'),

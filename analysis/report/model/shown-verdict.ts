@@ -1,14 +1,9 @@
 import type { TraceFooter, RecordedViolation } from '../../../engine/index.js';
 import type { RunReport } from '../json/reports.js';
-import { openPoint } from '../../../harness/verdict/open-point.js';
 
-/** Returns the outcome of a recorded run, as `run` reports it. */
-export function shownVerdict(footer: TraceFooter): TraceFooter['verdict'] {
-  return footer.verdict === 'ok' && openPointOf(footer) !== undefined ? 'undecided' : footer.verdict;
-}
-
-export function openPointOf({ notChecked, questions = [] }: TraceFooter): string | undefined {
-  return openPoint({ notChecked, warnings: questions.map(() => ({ isQuestion: true })) }, 'run');
+/** Returns the sign for a recorded run. Its footer has the answer of `outcomeOf`. */
+export function shownVerdict({ verdict, whyUndecided }: TraceFooter): TraceFooter['verdict'] {
+  return whyUndecided === undefined ? verdict : 'undecided';
 }
 
 /**

@@ -9,9 +9,9 @@ import { grouped, label, many, paragraph, prose } from './layout.js';
 import { legibleReport } from './legible-report.js';
 import type { Terminal } from './terminal.js';
 import { paintedSign } from './painted-sign.js';
-import { openPoint } from '../../../harness/verdict/open-point.js';
-import { fixVerdict } from '../../search/fixes/fix-verdict.js';
 import type { RunVerdict } from '../../../harness/check/scenario-run.js';
+import { ONE_RUN, outcomeFields, outcomeOf } from '../../../harness/verdict/outcome.js';
+import { evidenceOfFix } from '../../search/fixes/fix-evidence.js';
 
 type Counts = Omit<FixSearchReport, 'failures'> & { readonly failures: readonly { readonly property: string }[] };
 
@@ -79,8 +79,10 @@ export function searchSentence(search: Counts, property: string): string {
     const passed = `${many(seedsPassed, 'seed')} passed, and ${grouped(seedsNeeded)} are needed`;
     return `undecided: there is ${notFound}, but that is too little to confirm a fix: ${passed}`;
   }
-  if (fixVerdict(search) === 'ok') return `the failure is gone: ${notFound}`;
-  return `undecided: there is ${notFound}, but ${openPoint(search, 'campaign') ?? 'a gap could hide the failure'}`;
+  const { whyUndecided } = outcomeFields(outcomeOf(evidenceOfFix(search), ONE_RUN));
+  return whyUndecided === undefined
+    ? `the failure is gone: ${notFound}`
+    : `undecided: there is ${notFound}, but ${whyUndecided}`;
 }
 
 /**
@@ -99,7 +101,10 @@ export function fixSearchLines(
   const mayBeRarer = result === 'gone' && isRare(search.origin);
   const advisesMore = (result === 'too-short' || mayBeRarer) && failures.length === 0 && !search.interrupted;
   return [
-    ...verdictLines([fixVerdict(search), searchSentence(search, legible(property))], terminal),
+    ...verdictLines(
+      [outcomeOf(evidenceOfFix(search), ONE_RUN).verdict, searchSentence(search, legible(property))],
+      terminal,
+    ),
     ...failures.flatMap((failure) => failureLines(failure, terminal)),
     ...(search.outsideState ? prose('modules', search.outsideState.message, terminal) : []),
     ...notChecked.flatMap(({ check, reason }, i) =>

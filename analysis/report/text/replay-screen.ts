@@ -1,7 +1,6 @@
 import { EARLIER_RULES_ADVICE, NO_EVIDENCE_OF_FIX } from './earlier-rules-text.js';
 import { legible } from '../../../checkers/report/legible.js';
 import { originText } from '../../diagnosis/repro/origin.js';
-import { isUntestedAim } from '../../../harness/verdict/untested-aim.js';
 import type { ReplayReport, RunReport } from '../json/reports.js';
 import { uncheckedLines } from './coverage-lines.js';
 import { verdictLines } from './fix-search-lines.js';
@@ -9,43 +8,59 @@ import { copyLines, flowed, prose } from './layout.js';
 import { legibleReport } from './legible-report.js';
 import { additions, briefFailureScreen, noteLines, runScreen, summaryLines, warningLines } from './run-screen.js';
 import type { Terminal } from './terminal.js';
-import { replayOutcome, type ReplayOutcome } from '../replay-outcome.js';
 import { TRACE_DIFFERS } from '../../diagnosis/repro/saved-run-difference.js';
+import { missedObligation, ONE_RUN, outcomeOf, type Outcome } from '../../../harness/verdict/outcome.js';
+import { evidenceOfReplay } from '../replay-evidence.js';
 
-/** The message for each outcome. The first difference, if any, is appended to it. */
-const SENTENCES: Readonly<Record<ReplayOutcome, string>> = {
-  same: 'identical to the recorded run',
-  sameFailure: 'identical to the recorded run, which has a violation',
-  sameUndecided: 'identical to the recorded run, which is undecided',
-  different: TRACE_DIFFERS,
-  earlierTrace: "undecided: the trace was recorded under earlier rules, and today's give another run",
-  earlierRepro: `undecided: the saved run passes, but ${NO_EVIDENCE_OF_FIX}`,
-  there: 'the failure still occurs',
-  another: 'a different failure occurs',
-  gone: 'undecided: the failure is gone from this one run, but only a search can confirm a fix',
-  passes: 'the run passes, and the repro names no failure',
-  hidden: 'undecided: the saved run passes, but a gap could hide the failure',
-  saved: 'identical to the saved run: the digests match',
-  undecided: 'undecided: this run does not show whether the failure is gone',
-};
-
-const REMEDIES: Readonly<Partial<Record<ReplayOutcome, string>>> = {
-  earlierRepro: EARLIER_RULES_ADVICE,
-  gone: 'replay without --runs 1 or --break-at, which skip the search',
-};
+interface ReplayHeadline {
+  readonly says: string;
+  readonly remedy?: string;
+}
 
 /** Formats the verdict of a replay that no search has followed. */
 export function oneRunLines(report: ReplayReport, terminal: Terminal): string[] {
-  const { difference, verdict } = report;
-  const outcome = replayOutcome(report);
-  const isInconclusive = ['undecided', 'hidden', 'earlierRepro', 'gone'].includes(outcome);
-  const says =
-    difference === null || isInconclusive ? SENTENCES[outcome] : `${SENTENCES[outcome]}: ${legible(difference)}`;
-  const aims = outcome === 'hidden' ? report.run.notChecked.filter((gap) => isUntestedAim(gap, 'run')) : [];
-  const gaps = legibleReport([...aims, ...(report.notChecked ?? [])]);
-  const remedy = REMEDIES[outcome];
+  const outcome = outcomeOf(evidenceOfReplay(report), ONE_RUN);
+  const { says, remedy } = report.of === 'trace' ? traceHeadline(report, outcome) : reproHeadline(report, outcome);
+  const missed = report.run.notChecked.filter((entry) => missedObligation(entry, ONE_RUN) !== undefined);
+  const gaps = legibleReport([...(outcome.gap === undefined ? [] : missed), ...(report.notChecked ?? [])]);
   const advice = remedy === undefined ? [] : prose('to decide', remedy, terminal);
-  return [...verdictLines([verdict, says], terminal), ...uncheckedLines(gaps, terminal), ...advice];
+  return [...verdictLines([outcome.verdict, says], terminal), ...uncheckedLines(gaps, terminal), ...advice];
+}
+
+const OF_SAME_TRACE = { ok: '', violation: ', which has a violation', undecided: ', which is undecided' } as const;
+
+function traceHeadline({ difference }: ReplayReport, { verdict }: Outcome): ReplayHeadline {
+  if (difference === null) return { says: `identical to the recorded run${OF_SAME_TRACE[verdict]}` };
+  const ofEarlier = "undecided: the trace was recorded under earlier rules, and today's give another run";
+  return { says: `${verdict === 'undecided' ? ofEarlier : TRACE_DIFFERS}: ${legible(difference)}` };
+}
+
+function reproHeadline(report: ReplayReport, { verdict, gap }: Outcome): ReplayHeadline {
+  const { failure, difference, digest, recorded } = report;
+  if (verdict === 'violation') {
+    const says = failure === 'there' ? 'the failure still occurs' : 'a different failure occurs';
+    return { says: difference === null ? says : `${says}: ${legible(difference)}` };
+  }
+  switch (gap?.code) {
+    case undefined:
+      return {
+        says:
+          digest === recorded
+            ? 'identical to the saved run: the digests match'
+            : 'the run passes, and the repro names no failure',
+      };
+    case 'earlier-rules':
+      return { says: `undecided: the saved run passes, but ${NO_EVIDENCE_OF_FIX}`, remedy: EARLIER_RULES_ADVICE };
+    case 'idle-check':
+      return { says: 'undecided: this run does not show whether the failure is gone' };
+    case 'short-search':
+      return {
+        says: 'undecided: the failure is gone from this one run, but only a search can confirm a fix',
+        remedy: 'replay without --runs 1 or --break-at, which skip the search',
+      };
+    default:
+      return { says: 'undecided: the saved run passes, but a gap could hide the failure' };
+  }
 }
 
 export interface ReplayDetail {

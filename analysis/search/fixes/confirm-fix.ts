@@ -1,12 +1,16 @@
 import { definedFields } from '../../../base/maps.js';
 import { UsageError, type NotChecked } from '../../../engine/index.js';
 import {
+  addedTotals,
+  CAMPAIGN,
+  concludedTotals,
+  FEW_UNDECIDED,
+  missedObligation,
+  type CheckTotal,
   addedReach,
   editAdvice,
   isAboutService,
   isEarlier,
-  isRequestCoverage,
-  isUntestedAim,
   notCheckedIn,
   untriedAssumptions,
   type OutsideState,
@@ -16,7 +20,6 @@ import {
 import { DETERMINISM } from '../../diagnosis/repro/determinism.js';
 import { originOf } from '../../diagnosis/repro/origin.js';
 import type { Repro, ReproOrigin } from '../../diagnosis/repro/repro.js';
-import { addedTotals, areFewUndecided, concludedTotals, type CheckTotal } from '../fuzz/check-tally.js';
 import type { SeedOutcome } from '../fuzz/fuzz-seed.js';
 import type { PassedRuns } from '../invariants/doubt-invariants.js';
 import { asNotChecked, type DoubtedInvariant } from '../invariants/doubted-invariant.js';
@@ -94,7 +97,7 @@ const HUNG = 'handlers-return';
 
 /** Such a gap changes the sign of the result, but not the course of the search. */
 function isAimOfSearch(gap: NotChecked): boolean {
-  return isUntestedAim(gap, 'campaign');
+  return missedObligation(gap, CAMPAIGN) !== undefined;
 }
 
 /**
@@ -260,7 +263,7 @@ class FixSearch {
   }
 
   private get areFewUndecided(): boolean {
-    return !this.plan.isStrict && areFewUndecided(this.undecided?.count ?? 0, this.tried.seeds);
+    return !this.plan.isStrict && (this.undecided?.count ?? 0) <= FEW_UNDECIDED * this.tried.seeds;
   }
 
   private obstacles(): NotChecked[] {
@@ -296,7 +299,7 @@ class FixSearch {
 
   private conclusion(idle: readonly CheckTotal[]): FixResult['result'] {
     const required = idle.filter(({ isRequired }) => isRequired);
-    if (this.lacksCheck || required.some(isRequestCoverage)) return 'unchecked';
+    if (this.lacksCheck || required.some(({ code }) => code === 'request')) return 'unchecked';
     const isOwnIdle = this.tried.seedsPassed > 0 && this.ownChecks?.every(({ runs }) => runs === 0) === true;
     // A few seeds may leave a check without input by bad luck.
     if ((required.length > 0 || isOwnIdle) && this.tried.seeds >= SEEDS_MIN) return 'unchecked';
@@ -305,7 +308,7 @@ class FixSearch {
   }
 
   private mayHideFailure(total: CheckTotal): boolean {
-    if (this.plan.reportingChecks?.includes(total.check) === true || isRequestCoverage(total)) return true;
+    if (this.plan.reportingChecks?.includes(total.check) === true || total.code === 'request') return true;
     return total.isRequired && !isAboutService(total.check);
   }
 
@@ -336,7 +339,7 @@ class FixSearch {
   private noteUndecided(seed: string, reason: string): void {
     const count = (this.undecided?.count ?? 0) + 1;
     this.undecided = { seed, reason, ...this.undecided, count };
-    if (areFewUndecided(count, this.budget.seedsNeeded)) this.budget.replaceSeed();
+    if (count <= FEW_UNDECIDED * this.budget.seedsNeeded) this.budget.replaceSeed();
   }
 
   private answerProvisionally(): void {

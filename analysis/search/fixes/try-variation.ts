@@ -1,10 +1,16 @@
 import { UsageError, type HostServices } from '../../../engine/index.js';
-import { diagnosed, optionsForCause, withCurrentLabel, type Scenario } from '../../../harness/search-entry.js';
+import {
+  totalsOfRun,
+  type CheckTotal,
+  diagnosed,
+  optionsForCause,
+  withCurrentLabel,
+  type Scenario,
+} from '../../../harness/search-entry.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 import { runRepro } from '../../diagnosis/repro/run-repro.js';
 import { mayBeDueToShrinking } from '../../diagnosis/repro/waived-liveness.js';
 import { hasRandomWorkload } from '../../diagnosis/shrink/plan-entries.js';
-import { totalsOfRun, type CheckTotal } from '../fuzz/check-tally.js';
 import { followsWorkload } from './follows-workload.js';
 
 /** A failing run that the search for a repro's failure has met. */

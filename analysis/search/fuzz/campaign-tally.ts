@@ -1,6 +1,5 @@
-import { addedReach, type Reach } from '../../../harness/search-entry.js';
+import { addedTotals, type CheckTotal, addedReach, type Reach } from '../../../harness/search-entry.js';
 import { campaignCause, causeIn } from '../../diagnosis/shrink/cause.js';
-import { addedTotals, type CheckTotal } from './check-tally.js';
 import { addedCoverage, type CodeCoverage } from './code-coverage.js';
 import { FaultTally, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
 import type { SeedOutcome } from './fuzz-seed.js';

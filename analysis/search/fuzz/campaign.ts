@@ -141,6 +141,22 @@ export async function runCampaign(host: Host, options: CampaignOptions): Promise
   return state();
 }
 
+/**
+ * Runs a list of seeds as a campaign, up to the limit on failures.
+ *
+ * @param host its `run` receives items of the list
+ */
+export function runListed<Item>(
+  items: readonly Item[],
+  host: Omit<Host, 'run'> & { run(items: readonly Item[]): Promise<readonly SeedOutcome[]> },
+  failuresMax = 1,
+): Promise<CampaignState> {
+  // A campaign counts its seeds up, so its numbers serve as indices into the list.
+  const run: Host['run'] = (indices) => host.run(indices.map((index) => items[Number(index)]!));
+  const series = { prefix: '', first: 0, shard: 0, of: 1, runs: items.length };
+  return runCampaign({ ...host, run }, { ...series, timeMs: Infinity, failuresMax });
+}
+
 function seedAt(index: number, { prefix, first, shard, of }: CampaignOptions): string {
   return `${prefix}${first + shard + index * of}`;
 }

@@ -7,7 +7,7 @@ import {
   violates,
   withLimits,
   type Attempt,
-  type CheckCoverage,
+  type CoverageEntry,
   type Scenario,
   type SwarmPlan,
 } from '../../../harness/search-entry.js';
@@ -16,9 +16,10 @@ import { planOf } from '../strategies/plan-of.js';
 import { usualRefusals } from '../strategies/probes/usual-refusals.js';
 import type { PlanProposal, SteeredProposal } from '../strategies/proposal.js';
 import { addedMarks, bestCoverage } from '../strategies/short-runs.js';
-import type { Conclusion, SearchContext, Strategy } from '../strategies/strategy.js';
+import type { SearchContext, Strategy } from '../strategies/strategy.js';
 import { faultOutcome, FaultTally } from './fault-tally.js';
 import type { AttemptOptions } from './run-plan.js';
+import type { RunSum } from './seed-ledger.js';
 
 /** Runs a plan, and returns the answer of `judgePlan`. The options are a `PURPOSE`, if it is no ordinary search. */
 export type PlanJudge = (plan: SwarmPlan, options?: AttemptOptions) => Attempt;
@@ -35,13 +36,9 @@ interface PassedProposal extends Attempt {
 
 /**
  * Makes the runs that a strategy proposes for one seed, up to the first that decides the seed. If all pass, the result is
- * the run with all checks, or else the sum of the short runs. Returns null if the strategy has nothing to try.
+ * the run with all checks. Without such a run, the ledger gets the sum of the short ones.
  */
-export function judgeProposals(
-  strategy: Strategy,
-  context: SearchContext,
-  judge: PlanJudge,
-): Attempt | Conclusion | null {
+export function judgeProposals(strategy: Strategy, context: SearchContext, judge: PlanJudge): Attempt | undefined {
   const proposals = strategy.propose(context);
   const passed: PassedProposal[] = [];
   let next = proposals.next();
@@ -51,15 +48,16 @@ export function judgeProposals(
     const { attempt, isDecisive } = isSteered
       ? judgeSteered(proposal, context)
       : judgeProposal(proposal, context, judge);
-    if (isDecisive)
-      return isSteered ? { ...attempt, coverage: attempt.run.coverage, totals: proposal.totals } : attempt;
+    if (isDecisive && isSteered) context.ledger.sum = { coverage: attempt.run.coverage, totals: proposal.totals };
+    if (isDecisive) return attempt;
     if (!isSteered && proposal.isExtra !== true) passed.push({ ...attempt, proposal });
     next = proposals.next(attempt);
   }
-  if (passed.length === 0) return next.value ?? null;
+  if (passed.length === 0) return next.value ?? undefined;
   const limits = strategy.limits?.(context) ?? [];
   const whole = passed.find(({ proposal: { checks = 'all' } }) => checks === 'all');
-  return whole === undefined ? sumOf(context.scenario, passed, limits) : withLimits(whole, limits);
+  if (whole === undefined) context.ledger.sum = sumOf(context.scenario, passed, limits);
+  return whole && withLimits(whole, limits);
 }
 
 function judgeProposal(proposal: PlanProposal, context: SearchContext, judge: PlanJudge): JudgedProposal {
@@ -111,15 +109,11 @@ function judgeSteered({ scenario, options, seen }: SteeredProposal, context: Sea
   if (seen === undefined || violates(run, seen.violation.property)) return { attempt, isDecisive: true };
   // The checks of an ordinary run have the last word, but only about code that is deterministic.
   const recurs = (): boolean => !violates(run, DETERMINISM) && seen.recurs();
-  context.seen.push({ ...attempt, violation: seen.violation, recurs, ifRecurring: 'question' });
+  context.ledger.record({ ...attempt, violation: seen.violation, recurs, ifRecurring: 'question' });
   return { attempt, isDecisive: false };
 }
 
-function sumOf(
-  scenario: Scenario,
-  passed: readonly PassedProposal[],
-  limits: readonly Pick<CheckCoverage, 'check' | 'reason'>[],
-): Conclusion {
+function sumOf(scenario: Scenario, passed: readonly PassedProposal[], limits: readonly CoverageEntry[]): RunSum {
   const faults = new FaultTally();
   for (const { plan, run } of passed) faults.take(faultOutcome(scenario, plan, run.result));
   const results = passed.map(({ run }) => run.result);
@@ -132,8 +126,6 @@ function sumOf(
     run.verdict === 'undecided' ? { check: 'the safety of some walks', reason: run.undecided } : [],
   );
   return {
-    plan: planOf(scenario, {}),
-    run: undefined,
     warned: passed.find(({ run }) => run.warnings.length > 0)?.run,
     coverage: bestCoverage([...meant, ...covered, ...undecided, ...limits]),
     totals: {

@@ -1,54 +1,49 @@
 import {
   atFullLength,
-  failedWith,
   keepingViolation,
-  unrepeated,
-  violates,
+  PURPOSE,
   type Attempt,
-  type ScenarioRun,
   type SwarmPlan,
 } from '../../../harness/search-entry.js';
 import { comparedModes } from '../../diagnosis/repro/determinism.js';
-import type { Conclusion, SeenViolation } from '../strategies/strategy.js';
-
-/** The runs that a seed has made, and the means to make more. */
-export interface SeedEvidence {
-  readonly seen: readonly SeenViolation[];
-  /** Returns the answer of `judgePlan` with all checks, and adds the violations of its runs to `seen`. */
-  readonly judge: (plan: SwarmPlan) => Attempt;
-  /** True if `judge` would merely repeat this attempt, even without its early end. */
-  readonly isFinal: (attempt: Attempt) => boolean;
-  /** Repeats an attempt in recorded mode. Returns undefined if it needs no comparison. */
-  readonly runRecorded?: (attempt: Attempt) => ScenarioRun | undefined;
-}
+import type { SeedLedger } from './seed-ledger.js';
 
 /**
- * Decides the result of a seed, given that of its proposals. Every violation that this result does not show is
- * repeated with its own plan. If it does not recur, the code is not deterministic. If it does, another plan may have
- * cleared a suspicion about liveness, but never a violation of safety.
+ * Returns the attempt that decides a seed, given the one that its search has found. A run that did not pass is repeated
+ * at full length, and a failure in recorded mode too. A failure of any other run takes precedence over a pass.
  */
-export function judgeSeed<Found extends Attempt | Conclusion>(found: Found, evidence: SeedEvidence): Found | Attempt {
-  const confirmed = isConclusion(found) ? undefined : withoutEarlyEnd(found as Attempt, evidence);
-  const violations = (confirmed ?? found).run?.violations ?? [];
-  for (const { plan, run, violation, recurs, ifRecurring } of evidence.seen) {
-    if (violates({ violations }, violation.property)) continue;
-    if (!recurs()) return { plan, run: failedWith(run, unrepeated(violation)) };
-    if (ifRecurring === 'failure' && violations.length === 0) return { plan, run };
+export function judgeSeed(found: Attempt | undefined, ledger: SeedLedger): Attempt | undefined {
+  const judge = (plan: SwarmPlan): Attempt => ledger.judge(plan, (judged) => ledger.run(judged, PURPOSE.verdict));
+  // A run that stopped before its early end could come is the same at full length.
+  const isFinal = ({ plan, run }: Attempt): boolean =>
+    ledger.searchesOnline && run.result.virtualTime < (plan.endOnRecoveryFrom ?? Infinity);
+  const isWholeRun = found !== undefined && ledger.sum === undefined;
+  const attempt = isWholeRun ? withoutEarlyEnd(found, judge, isFinal) : found;
+  const failure = ledger.failureBeside(attempt);
+  if (failure !== undefined) {
+    ledger.sum = undefined;
+    return failure;
   }
-  if (confirmed === undefined) return found;
-  const recorded = evidence.runRecorded?.(confirmed);
-  return { plan: confirmed.plan, run: recorded ? comparedModes(confirmed.run, recorded) : confirmed.run };
+  return isWholeRun ? inBothModes(attempt!, ledger) : attempt;
 }
 
-export function isConclusion(found: Attempt | Conclusion): found is Conclusion {
-  return 'coverage' in found;
+function inBothModes({ plan, run }: Attempt, ledger: SeedLedger): Attempt {
+  if (run.verdict !== 'violation' && ledger.options.both !== true) return { plan, run };
+  // Only the digest of the repetition is used, so it needs no continuation.
+  return { plan, run: comparedModes(run, ledger.run(plan, { ...PURPOSE.safety, executionMode: 'recorded' })) };
 }
 
 /**
  * Repeats a run that did not pass at full length, because a repro has no early end. Later writes may then hide the lost
  * write that the final reads found. The failure is then shown by a run whose `until` is the time of the early end.
+ *
+ * @param isFinal true if `judge` would merely repeat the attempt
  */
-function withoutEarlyEnd(attempt: Attempt, { judge, isFinal }: SeedEvidence): Attempt {
+export function withoutEarlyEnd(
+  attempt: Attempt,
+  judge: (plan: SwarmPlan) => Attempt,
+  isFinal: (attempt: Attempt) => boolean,
+): Attempt {
   const { verdict, violations, result, scenario } = attempt.run;
   if (verdict === 'ok') return attempt;
   const plan = atFullLength(attempt.plan);

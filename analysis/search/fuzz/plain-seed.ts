@@ -1,6 +1,6 @@
 import {
-  disabledBugOfRun,
-  optional,
+  checksOfRun,
+  hasExhaustedEvents,
   PURPOSE,
   ReachRecord,
   runScenario,
@@ -9,7 +9,6 @@ import {
   type Settings,
 } from '../../../harness/search-entry.js';
 import { makeRepro } from '../../diagnosis/repro/repro.js';
-import { totalsOfRun } from './check-tally.js';
 import { NO_FAULTS } from './fault-tally.js';
 import type { SeedOutcome } from './seed-outcome.js';
 import { warningsOfSeed } from './warned-runs.js';
@@ -24,18 +23,17 @@ export function plainSeed(
   const run = runScenario(scenario, { seed, ...PURPOSE.verdict, ...options });
   return {
     seed,
-    verdict: run.expected ? 'ok' : run.verdict === 'ok' ? 'violation' : run.verdict,
+    // Another seed may close this run's gaps, so they are left to its checks.
+    verdict: run.outcome === 'undecided' ? run.verdict : run.outcome,
     property: run.violations[0]?.property ?? null,
     message:
       run.violations[0]?.message ?? run.undecided ?? (run.expected ? null : 'the expected violation did not happen'),
+    ...(hasExhaustedEvents(run.result) && { isEndless: true }),
     digest: run.result.digest,
     events: run.result.events,
     faults: NO_FAULTS,
     marks: Object.fromEntries(run.result.marks),
-    checks: totalsOfRun([
-      ...disabledBugOfRun(run).map(({ check, reason }) => optional(check, reason)),
-      ...run.coverage,
-    ]),
+    checks: checksOfRun(run),
     reach: new ReachRecord(scenario).takeRun(run).reach(),
     ...warningsOfSeed(run, settings),
     repro: run.expected || run.verdict !== 'violation' ? null : makeRepro(run, settings),

@@ -20,10 +20,10 @@ import {
   type ScenarioRun,
   type SwarmPlan,
 } from '../../../harness/search-entry.js';
-import type { SeenViolation } from '../strategies/strategy.js';
-import { isSampledForCorruptions } from './check-tally.js';
 import { isSameRun, runOfHang, type HungRun } from './hung-runs.js';
 import type { LastingSymptoms } from './symptom-samples.js';
+import type { LedgerEntry } from './seed-ledger.js';
+import { isSampledForCorruptions } from './seed-index.js';
 
 export interface AttemptOptions extends Pick<
   RunOptions,
@@ -38,8 +38,6 @@ export interface PlanOptions extends Pick<RunOptions, 'seed' | 'bug' | 'host'>, 
   /** Stops the run as soon as a history check or a property fails. */
   readonly online?: boolean;
   readonly lasting?: LastingSymptoms;
-  /** Receives the run's violation, so that the caller cannot lose it by discarding the run. */
-  readonly seen?: SeenViolation[];
   readonly hung?: readonly HungRun[] | undefined;
 }
 
@@ -51,11 +49,9 @@ export function runPlan(scenario: Scenario, plan: SwarmPlan, options: PlanOption
   const hang = options.hung?.find(({ run }) => isSameRun(run, { ...plan.added, seed: options.seed }));
   const first = hang === undefined ? runScenario(scenario, runOptions) : runOfHang(scenario, runOptions, hang);
   const isTooShort = isSuperseded(first, plan) || (hasEndedEarly(first, plan) && first.stalls.length > 0);
-  const run = isTooShort
+  return isTooShort
     ? runScenario(scenario, runOptionsOf(scenario, atFullLength(plan), options, continuesBriefly))
     : first;
-  if (run.verdict === 'violation') noteViolation(scenario, { plan, run }, options);
-  return run;
 }
 
 function runOptionsOf(
@@ -79,18 +75,19 @@ function runOptionsOf(
   };
 }
 
-function noteViolation(scenario: Scenario, { plan, run }: Attempt, { seen, ...options }: PlanOptions): void {
+/** Returns the entry for a failed run, unless its violation means nothing. */
+export function violationOfPlan(scenario: Scenario, { plan, run }: Attempt, options: PlanOptions): LedgerEntry[] {
   // Without time to recover, correct systems often lack service, and a history may lack the reads that complete it.
   const isCutShort = options.liveness === false;
   const unsafe = isCutShort ? violationInStep(run.result) : run.violations.find(isSafety);
   const violation = unsafe ?? run.violations.find(({ kind }) => !isCutShort || kind !== 'service');
-  if (violation === undefined) return;
+  if (violation === undefined) return [];
   const recursWith = (given: PlanOptions): boolean => violates(runPlan(scenario, plan, given), violation.property);
   // A continuation can take much longer than its run, and most violations need none.
   const recurs = (): boolean => recursWith({ ...options, ...PURPOSE.safety }) || recursWith(options);
   // The judge turns the violation in a trial into a failure or a warning, and `storage` always returns its answer.
   const isDecidedByJudge = unsafe === undefined || hasSafetyTrial(scenario, plan);
-  seen?.push({ plan, run, violation, recurs, ifRecurring: isDecidedByJudge ? 'cleared' : 'failure' });
+  return [{ plan, run, violation, recurs, ifRecurring: isDecidedByJudge ? 'cleared' : 'failure' }];
 }
 
 function isSuperseded(run: JudgedRun, plan: SwarmPlan): boolean {

@@ -15,32 +15,35 @@ import {
 } from '../../../harness/search-entry.js';
 import { horizonOf } from '../strategies/horizon.js';
 import { allowsFamiliesOf } from '../strategies/plan-of.js';
-import type { SeenViolation } from '../strategies/strategy.js';
 import { runPlan, type PlanOptions } from './run-plan.js';
+import type { LedgerEntry } from './seed-ledger.js';
 
-type ProbeOptions = Pick<PlanOptions, 'bug' | 'host'> & { readonly seen: SeenViolation[] };
+type ProbeOptions = Pick<PlanOptions, 'bug' | 'host'>;
 
 const PROBE = { seed: PROBE_SEED, executionMode: 'direct' } as const;
 
-/** Makes a profiling run, and adds its violation to `seen`. */
-export function runProbe(scenario: Scenario, plan: SwarmPlan, given: ProbeOptions, hooks?: HostServices): ScenarioRun {
-  const { seen, ...code } = given;
+interface Probe {
+  readonly run: ScenarioRun;
+  /** The run's violation, if it has one. */
+  readonly entries: readonly LedgerEntry[];
+}
+
+/** Makes a profiling run. */
+export function runProbe(scenario: Scenario, plan: SwarmPlan, code: ProbeOptions, hooks?: HostServices): Probe {
   const options = { ...code, ...plan.added, ...PROBE, ...PURPOSE.profiling };
   const run = runScenario(scenario, { ...options, host: { ...code.host, ...hooks }, trace: 'events' });
   // A smaller cluster is only being tested, and need not work.
   const mayFail = run.expected || plan.added.nodes !== undefined;
   const unsafe = mayFail ? undefined : run.violations.find(isSafety);
   const failure = unsafe && asFailure(scenario, plan, unsafe, code);
+  if (failure !== undefined) return { run, entries: [failure] };
   const violation = unsafe ?? run.result.violations[0];
-  if (failure !== undefined) seen.push(failure);
-  else if (violation !== undefined) {
-    // A probe ends without time to recover, so its final checks mean nothing.
-    const isNotable = violationInStep(run.result) !== undefined && !mayFail;
-    const notable = isAllowed(scenario, plan) ? 'question' : 'warning';
-    const recurs = recurrenceOf(violation, () => runScenario(scenario, options));
-    seen.push({ plan, run, violation, recurs, ifRecurring: isNotable ? notable : 'cleared' });
-  }
-  return run;
+  if (violation === undefined) return { run, entries: [] };
+  // A probe ends without time to recover, so its final checks mean nothing.
+  const isNotable = violationInStep(run.result) !== undefined && !mayFail;
+  const notable = isAllowed(scenario, plan) ? 'question' : 'warning';
+  const recurs = recurrenceOf(violation, () => runScenario(scenario, options));
+  return { run, entries: [{ plan, run, violation, recurs, ifRecurring: isNotable ? notable : 'cleared' }] };
 }
 
 /**
@@ -51,8 +54,8 @@ function asFailure(
   scenario: Scenario,
   probe: SwarmPlan,
   violation: Violation,
-  code: Omit<ProbeOptions, 'seen'>,
-): SeenViolation | undefined {
+  code: ProbeOptions,
+): LedgerEntry | undefined {
   const { until = scenario.until, faults: drawn = [], ...others } = probe.added;
   const end = Math.min(until, horizonOf(scenario));
   // Faults after the violation cannot have caused it, and need not count against `faultsMax`.

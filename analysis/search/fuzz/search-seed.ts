@@ -1,170 +1,88 @@
 import { definedFields } from '../../../base/maps.js';
-import type { HostServices } from '../../../engine/index.js';
-import {
-  hasSafetyTrial,
-  judgePlan,
-  PROBE_SEED,
-  ReachRecord,
-  type Attempt,
-  type PlanRunner,
-  type Scenario,
-  type ScenarioRun,
-  type Settings,
-  type SwarmPlan,
-} from '../../../harness/search-entry.js';
-import type { Repro } from '../../diagnosis/repro/repro.js';
+import { hasSafetyTrial, type Attempt, type ScenarioRun, type SwarmPlan } from '../../../harness/search-entry.js';
 import { FOLLOW_UPS, strategyOf, type SeedAssignment } from '../strategies/portfolio.js';
-import type { ProbeContext } from '../strategies/probes/probe-cache.js';
-import { profileOf } from '../strategies/probes/profile-of.js';
 import { dense } from '../strategies/strategies.js';
-import type { Conclusion, PlannedRun, SearchContext, SeenViolation, Strategy } from '../strategies/strategy.js';
-import type { HungRun } from './hung-runs.js';
+import type { SearchContext, Strategy } from '../strategies/strategy.js';
 import { judgeProposals, type PlanJudge } from './judge-proposals.js';
-import { isConclusion } from './judge-seed.js';
-import { runPlan, type AttemptOptions } from './run-plan.js';
-import { runProbe } from './run-probe.js';
-import { SymptomSamples, type LastingSymptoms } from './symptom-samples.js';
+import type { AttemptOptions } from './run-plan.js';
+import { SeedLedger } from './seed-ledger.js';
+import { SymptomSamples } from './symptom-samples.js';
 
-/** Options for `fuzzSeed`. */
-export interface FuzzOptions {
-  /** The name of a planted bug to enable. */
-  readonly bug?: string;
-  /**
-   * The `--set` overrides that were already applied to the scenario. They are recorded in the repro and are not applied
-   * again.
-   */
-  readonly settings: Settings;
-  readonly host?: HostServices;
-  /** Runs the seed in both execution modes, and reports any difference as a failure. */
-  readonly both?: boolean;
-  /** If false, a run that passes is not examined for warnings, which can take longer than the run. Default: true. */
-  readonly warnings?: boolean;
-  /** A repro of an earlier failure of this seed. It runs first, because an edit can change the plan of a seed. */
-  readonly stored?: Repro | undefined;
-  /**
-   * Called before each run whose plan depends on the code, so that the plan is known even if a handler never returns.
-   *
-   * @internal
-   */
-  readonly onRun?: (run: PlannedRun) => void;
-  /**
-   * Calls `onRun` before each step of a run that is decided step by step.
-   *
-   * @internal
-   */
-  readonly announcesSteps?: boolean | undefined;
-  /**
-   * The runs of this seed that are known to hang, and that are therefore not made again.
-   *
-   * @internal
-   */
-  readonly hung?: readonly HungRun[] | undefined;
-  /**
-   * Replaces the strategy that the portfolio gives the seed, so that two portfolios can be compared on the same runs.
-   *
-   * @internal
-   */
-  readonly assignment?: SeedAssignment;
+/** The strategy that has decided a seed, and the run that represents the seed. Without one, the ledger has a sum. */
+interface SeedSearch {
+  readonly strategy: Strategy;
+  readonly attempt: Attempt | undefined;
 }
 
-/** Returns the means by which the judge makes a seed's runs. */
-export function runnerOf(probes: ProbeContext, run: PlanRunner['run']): PlanRunner {
-  return { scenario: probes.scenario, run, profile: profileOf(probes) };
-}
-
-/** @param options only the first seed of a worker runs the probes, so their host must not record the seed's coverage */
-export function probesOf(
-  scenario: Scenario,
-  options: Pick<FuzzOptions, 'bug' | 'host' | 'onRun'>,
-  seen: SeenViolation[],
-): ProbeContext {
-  const probe: ProbeContext['probe'] = (plan, hooks) => {
-    options.onRun?.({ ...plan.added, seed: PROBE_SEED });
-    return runProbe(scenario, plan, { ...definedFields(options, ['bug', 'host']), seen }, hooks);
-  };
-  return { scenario, bug: options.bug, seen, probe };
-}
-
-type SearchOptions = FuzzOptions &
-  Pick<SearchContext, 'host' | 'reach' | 'seen'> &
-  Pick<LastingSymptoms, 'isSample'> & {
-    /** Receives each run that has a question, whichever run represents the seed. */
-    readonly asking?: ScenarioRun[];
-  };
-
-/** Runs the seed's strategy and, if that passes, the follow-ups. */
-export function searchSeed(
-  scenario: Scenario,
-  seed: string,
-  options: SearchOptions,
-  online: boolean,
-  probeHost: HostServices | undefined,
-): readonly [Strategy, Attempt | Conclusion] {
-  const { strategy, turn } = options.assignment ?? strategyOf(scenario, seed);
-  const { seen, isSample = false } = options;
-  const announce = strategy.plan === undefined || isSample ? options.onRun : undefined;
+/**
+ * Runs the seed's strategy and, if that passes, the follow-ups.
+ *
+ * @param isSample true if another seed repeats this one, to learn whether a hang lasts
+ */
+export function searchSeed(ledger: SeedLedger, { strategy, turn }: SeedAssignment, isSample = false): SeedSearch {
+  const { scenario, seed, options, reach, announce } = ledger;
   const samples = new SymptomSamples(scenario, options.bug, seed);
-  const probes = probesOf(scenario, definedFields({ bug: options.bug, host: probeHost, onRun: announce }), seen);
-  const execute =
-    (purpose: AttemptOptions, reach: ReachRecord | null) =>
-    (plan: SwarmPlan): ScenarioRun => {
-      const planned = { ...plan.added, seed };
-      const runSample = (sampleSeed: string): void => {
-        const shared = definedFields(options, ['bug', 'onRun', 'announcesSteps', 'hung']);
-        const own = { settings: options.settings, host: probeHost ?? {}, reach: new ReachRecord(scenario) };
-        const ofSample: SeenViolation[] = [];
-        searchSeed(scenario, sampleSeed, { ...shared, ...own, seen: ofSample, isSample: true }, online, probeHost);
-        // The sample's own seed reports a violation that recurs.
-        for (const violation of ofSample) seen.push({ ...violation, ifRecurring: 'cleared' });
-        options.onRun?.(planned);
-      };
-      const lasting = { ...samples.lasting(runSample), isSample };
-      announce?.(planned);
-      const run = runPlan(scenario, plan, { ...options, seed, online, lasting, executionMode: 'direct', ...purpose });
-      if (purpose.warnings !== false) samples.add(run);
-      reach?.takeRun(run);
-      return run;
-    };
+  const run = (plan: SwarmPlan, purpose: AttemptOptions, countsForReach: boolean): ScenarioRun => {
+    const lasting = { ...samples.lasting((sampleSeed) => runSample(ledger, sampleSeed, plan)), isSample };
+    const made = ledger.run(plan, { online: ledger.searchesOnline, lasting, ...purpose });
+    if (purpose.warnings !== false) samples.add(made);
+    if (countsForReach) reach.takeRun(made);
+    return made;
+  };
   const judgeWith =
-    (reach: ReachRecord | null): PlanJudge =>
-    (plan, purpose = {}) => {
-      const run = execute(purpose, reach);
-      const attempt = purpose.liveness === false ? { plan, run: run(plan) } : judgePlan(plan, runnerOf(probes, run));
-      if (attempt.run.warnings.some(({ isQuestion }) => isQuestion)) options.asking?.push(attempt.run);
-      return attempt;
-    };
+    (countsForReach: boolean): PlanJudge =>
+    (plan, purpose = {}) =>
+      purpose.liveness === false
+        ? { plan, run: run(plan, purpose, countsForReach) }
+        : ledger.judge(plan, (judged) => run(judged, purpose, countsForReach));
   const context: SearchContext = {
+    scenario,
     seed,
     turn,
-    host: options.host,
-    reach: options.reach,
-    ...probes,
+    bug: options.bug,
+    host: ledger.handlers.host,
+    reach,
+    ledger,
+    probe: ledger.probe,
     startSteering() {
       announce?.({ seed, isPartial: true });
       return options.announcesSteps === true ? announce : undefined;
     },
   };
-  const found = searchWith(strategy, context, judgeWith(options.reach), judgeWith(null));
+  const own = searchWith(strategy, context, judgeWith(true));
+  if (own !== undefined) reach.takeStrategy(strategy.name);
+  const first = own ?? searchWith(dense, context, judgeWith(true))!;
+  // A follow-up heeds only some of the checks, so its runs do not count towards the reach.
+  const found = followUp(first, context, judgeWith(false)) ?? first;
   // Only the runs that every campaign makes for this seed are a sample.
   if (options.warnings !== false && options.assignment === undefined) samples.finish();
   return found;
 }
 
-/** @param judgeFollowUp a follow-up heeds only some of the checks, so its runs do not count towards the reach */
-function searchWith(
-  strategy: Strategy,
-  context: SearchContext,
-  judge: PlanJudge,
-  judgeFollowUp: PlanJudge,
-): readonly [Strategy, Attempt | Conclusion] {
-  const own = judgeProposals(strategy, context, judge);
-  if (own !== null) context.reach.takeStrategy(strategy.name);
-  const first = own ?? judgeProposals(dense, context, judge)!;
+/** Returns undefined if the strategy has nothing to try. */
+function searchWith(strategy: Strategy, context: SearchContext, judge: PlanJudge): SeedSearch | undefined {
+  const attempt = judgeProposals(strategy, context, judge);
+  return (attempt ?? context.ledger.sum) && { strategy, attempt };
+}
+
+function followUp({ attempt: passed }: SeedSearch, context: SearchContext, judge: PlanJudge): SeedSearch | undefined {
+  if (passed?.run.verdict !== 'ok' || context.ledger.sum !== undefined) return undefined;
   // Nobody judges the run of a follow-up, so it must have no fault that is on trial.
-  if (!isConclusion(first) && first.run.verdict === 'ok' && !hasSafetyTrial(context.scenario, first.plan))
-    for (const followUp of FOLLOW_UPS) {
-      const found = judgeProposals(followUp, { ...context, passed: first }, judgeFollowUp);
-      if (found !== null) return [followUp, found];
-    }
-  return [own === null ? dense : strategy, first];
+  if (hasSafetyTrial(context.scenario, passed.plan)) return undefined;
+  for (const strategy of FOLLOW_UPS) {
+    const found = searchWith(strategy, { ...context, passed }, judge);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/** @param interrupted the plan whose run waits for the sample */
+function runSample(ledger: SeedLedger, seed: string, interrupted: SwarmPlan): void {
+  const { scenario, options } = ledger;
+  const shared = definedFields(options, ['bug', 'host', 'onRun', 'announcesSteps', 'hung']);
+  const sample = new SeedLedger(scenario, seed, { ...shared, settings: options.settings }, options.onRun);
+  const { entries } = sample.entriesOf(() => searchSeed(sample, strategyOf(scenario, seed), true));
+  // The sample's own seed reports a violation that recurs.
+  for (const entry of entries) ledger.record({ ...entry, ifRecurring: 'cleared' });
+  options.onRun?.({ ...interrupted.added, seed: ledger.seed });
 }

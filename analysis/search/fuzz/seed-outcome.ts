@@ -1,24 +1,23 @@
 import type { StackFrame } from '../../../engine/index.js';
 import { KILLED_MARK } from '../../../engine/nodes/signals.js';
 import {
+  totalsOfRun,
+  type CheckTotal,
   diagnosed,
   firstRows,
   hasExhaustedEvents,
   type Attempt,
   type CheckCoverage,
   type Reach,
-  type Scenario,
   type ScenarioRun,
-  type Settings,
 } from '../../../harness/search-entry.js';
 import { makeRepro, type Repro } from '../../diagnosis/repro/repro.js';
-import type { Conclusion, SeenViolation } from '../strategies/strategy.js';
-import { totalsOfRun, type CheckTotal } from './check-tally.js';
 import type { CodeCoverage } from './code-coverage.js';
 import { faultOutcome, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
-import type { HandlerCoverage, Missed } from './missed.js';
+import type { Missed } from './missed.js';
 import type { RequestMatrix } from './request-matrix.js';
 import { warningsOfSeed, type WarnedRuns } from './warned-runs.js';
+import type { RunSum, SeedLedger } from './seed-ledger.js';
 
 /**
  * The outcome of running one seed. It holds only a summary of the run, because a campaign may run a very large number
@@ -33,6 +32,8 @@ export interface SeedOutcome {
   readonly property: string | null;
   /** The violation message, or the reason why the run is undecided. Null if the run passed. */
   readonly message: string | null;
+  /** Set if the run reached its limit of events. */
+  readonly isEndless?: true;
   /** The first stall of a run that passed, if it has one. */
   readonly stall?: string;
   /** The warnings of a run that passed, if it has any. */
@@ -74,28 +75,31 @@ const KILLED = {
   isRequired: false,
 };
 
-export function outcomeOfConclusion(
-  { plan, run, warned, coverage, totals, matrix }: Conclusion,
-  scenario: Scenario,
-  seed: string,
-  settings: Settings,
-  notes: HandlerCoverage,
-): SeedOutcome {
-  const covered = { checks: totalsOfRun(coverage), ...(matrix && { matrix: matrix(settings) }) };
-  const nothing = { property: null, message: null, digest: '', events: 0, faults: NO_FAULTS, repro: null };
-  const reached = totals && { marks: Object.fromEntries(totals.marks), missed: notes.missed(scenario, totals.marks) };
-  const warnings = warned && warningsOfSeed(warned, settings);
-  if (run === undefined)
-    return { ...nothing, ...totals, marks: {}, ...reached, ...warnings, seed, verdict: 'ok', ...covered };
-  return {
-    ...outcomeOfAttempt({ plan, run }, settings, notes),
-    seed,
-    ...covered,
-    ...(totals && { faults: totals.faults }),
+/** Summarizes a seed from the run that represents it, if there is one, and from the records of its other runs. */
+export function summarizeSeed(attempt: Attempt | undefined, ledger: SeedLedger): SeedOutcome {
+  const { sum, seed, options } = ledger;
+  const own = attempt === undefined ? summaryOfSum(sum!, ledger) : summaryOfAttempt(attempt, ledger);
+  const outcome = {
+    ...own,
+    ...(sum && { seed, checks: totalsOfRun(sum.coverage) }),
+    ...(sum?.totals && { faults: sum.totals.faults }),
+    ...(sum?.matrix && { matrix: sum.matrix(options.settings) }),
   };
+  const further = outcome.verdict === 'ok' ? warningsOfOtherRuns(outcome, ledger) : [];
+  return further.length === 0 ? outcome : { ...outcome, warnings: [...further, ...(outcome.warnings ?? [])] };
 }
 
-export function outcomeOfAttempt({ plan, run }: Attempt, settings: Settings, notes: HandlerCoverage): SeedOutcome {
+function summaryOfSum({ totals, warned }: RunSum, { scenario, seed, options, handlers }: SeedLedger): SeedOutcome {
+  const nothing = { property: null, message: null, digest: '', events: 0, faults: NO_FAULTS, repro: null };
+  const reached = totals && {
+    marks: Object.fromEntries(totals.marks),
+    missed: handlers.missed(scenario, totals.marks),
+  };
+  const warnings = warned && warningsOfSeed(warned, options.settings);
+  return { ...nothing, ...totals, marks: {}, ...reached, ...warnings, seed, verdict: 'ok' };
+}
+
+function summaryOfAttempt({ plan, run }: Attempt, { options: { settings }, handlers }: SeedLedger): SeedOutcome {
   const first = run.violations[0];
   return {
     seed: run.seed,
@@ -109,11 +113,12 @@ export function outcomeOfAttempt({ plan, run }: Attempt, settings: Settings, not
     ...(first?.stack !== undefined && { stack: first.stack }),
     ...(first?.details !== undefined && { details: first.details }),
     ...warningsOfSeed(run, settings),
+    ...(hasExhaustedEvents(run.result) && { isEndless: true }),
     digest: run.result.digest,
     events: run.result.events,
     faults: faultOutcome(run.scenario, plan, run.result),
     marks: Object.fromEntries(run.result.marks),
-    missed: notes.missed(run.scenario, run.result.marks),
+    missed: handlers.missed(run.scenario, run.result.marks),
     checks: totalsOfRun([
       ...run.coverage,
       ...(run.result.marks.has(KILLED_MARK) ? [KILLED] : []),
@@ -132,28 +137,22 @@ function undecidedGaps({ scenario, result, undecided: reason }: Attempt['run']):
   return [{ check: 'the undecided runs, which strict does not allow', reason, isRequired: true }];
 }
 
-/** Adds the question of a run that does not represent its seed, unless the seed has failed or already has one. */
-export function withQuestions(outcome: SeedOutcome, [run]: readonly ScenarioRun[], settings: Settings): SeedOutcome {
-  const { verdict, warnings = [] } = outcome;
-  if (run === undefined || verdict !== 'ok' || warnings.some(({ isQuestion }) => isQuestion)) return outcome;
-  const questions = warningsOfSeed(run, settings).warnings?.filter(({ isQuestion }) => isQuestion) ?? [];
-  return { ...outcome, warnings: [...questions, ...warnings] };
-}
-
-/** Adds the first violation that counts as a warning to the outcome of a seed that has passed. */
-export function withSeenWarning(outcome: SeedOutcome, seen: readonly SeenViolation[], settings: Settings): SeedOutcome {
-  const question = seen.find(({ ifRecurring }) => ifRecurring === 'question');
-  const notable = question ?? seen.find(({ ifRecurring }) => ifRecurring === 'warning');
-  if (notable === undefined || outcome.verdict !== 'ok') return outcome;
-  const { property, message } = notable.violation;
+/** Returns the suspicion and the question of the runs that do not represent their seed. A seed asks one question. */
+function warningsOfOtherRuns({ warnings = [] }: SeedOutcome, ledger: SeedLedger): WarnedRuns[] {
+  const { suspicion, asking, seed, options } = ledger;
+  const questionsIn = (some: readonly WarnedRuns[] = []): WarnedRuns[] => some.filter(({ isQuestion }) => isQuestion);
+  const mayAsk = asking !== undefined && questionsIn(warnings).length === 0;
+  const questions = mayAsk ? questionsIn(warningsOfSeed(asking, options.settings).warnings) : [];
+  if (suspicion === undefined) return questions;
+  const { property, message } = suspicion.violation;
   const warning: WarnedRuns = {
     kind: 'error',
     message: `${property} is violated in a run that the fuzzer made to plan its faults: ${message}`,
     cause: property,
-    ...(question && { isQuestion: true }),
+    ...(suspicion.ifRecurring === 'question' && { isQuestion: true }),
     runs: 1,
-    first: outcome.seed,
-    repro: makeRepro(notable.run, settings),
+    first: seed,
+    repro: makeRepro(suspicion.run, options.settings),
   };
-  return { ...outcome, warnings: [warning, ...(outcome.warnings ?? [])] };
+  return [warning, ...questions];
 }

@@ -12,7 +12,16 @@ import {
 import { mapProtocols } from '../../../engine/layout/system-protocol.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { changesBetween, valueAt } from '../../../engine/trace/changes.js';
-import { experimentsOf, simulationConfig, type Scenario } from '../../../harness/search-entry.js';
+import {
+  asLimit,
+  coverageOf,
+  disabledBug,
+  hasExhaustedEvents,
+  type CheckCoverage,
+  experimentsOf,
+  simulationConfig,
+  type Scenario,
+} from '../../../harness/search-entry.js';
 
 /** A difference between two runs that should have been identical. */
 export interface Difference {
@@ -53,6 +62,10 @@ export interface VerifyResult {
   readonly violation?: Violation;
   /** The reason why the set-up phase failed, in which case the runs cover no request. */
   readonly setupFailure?: string;
+  /** The reason why the runs stopped early, if they reached their limit of events. */
+  readonly exhausted?: string;
+  /** The written faults and the other things that the scenario asks for, each with the reason if it did not happen. */
+  readonly coverage: readonly CheckCoverage[];
 }
 
 const RULES: ReadonlySet<string> = new Set(['determinism', 'no-waiting', 'plain-data', 'no-exceptions']);
@@ -102,7 +115,14 @@ export function verifyScenario(
     findings,
     ...(violation && { violation }),
     ...(hasSetupFailed && { setupFailure: endingMessage! }),
+    ...(hasExhaustedEvents(first.result) && { exhausted: endingMessage! }),
+    coverage: violations.length > 0 ? [] : askedCoverage(scenario, config.bug, first.result),
   };
+}
+
+function askedCoverage(scenario: Scenario, bug: string | undefined, result: RunResult): CheckCoverage[] {
+  const ofRun = coverageOf(scenario, { result, judgement: null, boundaries: [] }, []);
+  return [...disabledBug(scenario, bug).map(asLimit), ...ofRun.filter(({ code }) => code !== undefined)];
 }
 
 /**

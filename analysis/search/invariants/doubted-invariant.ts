@@ -1,4 +1,5 @@
 import type { NotChecked } from '../../../engine/index.js';
+import { evidenceOf, gapFinding, merge, type Evidence } from '../../../harness/search-entry.js';
 
 /** An invariant that has passed, but may be unable to fail. This is evidence and not proof, so it fails no result. */
 export interface DoubtedInvariant {
@@ -52,6 +53,14 @@ export function withDoubts<Report extends ListedChecks>(
     notChecked: [...entries, ...report.notChecked.filter(({ check }) => !isDoubted(check))],
     doubtedInvariants: doubted,
   };
+}
+
+/** An invariant that was never seen to fail no longer counts as a check, and a violation in an extra run is a gap. */
+export function evidenceWithDoubts(evidence: Evidence, doubts: readonly DoubtedInvariant[]): Evidence {
+  const doubted = new Set(doubts.map((doubt) => asNotChecked(doubt).check));
+  const checks = evidence.checks.filter(({ check, runs }) => runs === 0 || !doubted.has(check));
+  const hasViolation = doubts.some(({ violation }) => violation !== undefined);
+  return merge({ ...evidence, checks }, evidenceOf(hasViolation && gapFinding('violation-in-extra-run')));
 }
 
 /** Describes where an invariant and the nodes' state do not fit together. */

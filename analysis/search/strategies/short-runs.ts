@@ -1,12 +1,11 @@
 // The totals of a seed that makes several short runs.
 
-import type { CheckCoverage } from '../../../harness/search-entry.js';
+import { asLimit, type CheckCoverage, type CoverageEntry } from '../../../harness/search-entry.js';
 
 /** A check counts if any run gave it something to examine. No check is required of so short a run. */
-export function bestCoverage(entries: readonly Pick<CheckCoverage, 'check' | 'reason'>[]): CheckCoverage[] {
+export function bestCoverage(entries: readonly CoverageEntry[]): CheckCoverage[] {
   const best = new Map<string, CheckCoverage>();
-  for (const { check, reason } of entries)
-    if (best.get(check)?.reason !== null) best.set(check, { check, reason, isRequired: false });
+  for (const entry of entries) if (best.get(entry.check)?.reason !== null) best.set(entry.check, asLimit(entry));
   return [...best.values()];
 }
 

@@ -1,17 +1,7 @@
-import type { HostServices, NotChecked, RecordedViolation } from '../../../engine/index.js';
-import type {
-  Added,
-  Attempt,
-  CheckCoverage,
-  ReachRecord,
-  RunPlan,
-  Scenario,
-  ScenarioRun,
-  Settings,
-  SwarmPlan,
-} from '../../../harness/search-entry.js';
-import type { RequestMatrix } from '../fuzz/request-matrix.js';
-import type { Proposal, SeedTotals } from './proposal.js';
+import type { HostServices, NotChecked } from '../../../engine/index.js';
+import type { Added, Attempt, ReachRecord, RunPlan, Scenario, SwarmPlan } from '../../../harness/search-entry.js';
+import type { Proposal } from './proposal.js';
+import type { SeedLedger } from '../fuzz/seed-ledger.js';
 
 /**
  * A way to search for a failure. It turns a seed into explicit plans, which `judgeProposals` runs and judges.
@@ -33,14 +23,14 @@ export interface Strategy {
   weight?(scenario: Scenario): number;
   /**
    * Yields the runs of a seed, and receives each one that has not decided the seed. A strategy that steers its own runs
-   * returns their sum. If a strategy has nothing to try, the seed gets the plan of `dense`.
+   * gives their sum to the ledger, and returns the worst one, if any. If a strategy has nothing to try, the seed gets the plan of `dense`.
    */
   propose(context: SearchContext): Proposals;
   /** Lists what the runs of a seed that has passed could not show. */
   limits?(context: SearchContext): readonly NotChecked[];
 }
 
-export type Proposals = Generator<Proposal, Conclusion | void, Attempt>;
+export type Proposals = Generator<Proposal, Attempt | void, Attempt>;
 
 export interface SearchContext {
   readonly scenario: Scenario;
@@ -52,12 +42,12 @@ export interface SearchContext {
   readonly host: HostServices;
   /** The seed's reach. A strategy adds the runs that it steers. */
   readonly reach: ReachRecord;
-  /** The violations in the seed's runs. Only the judge and the profiling runs add to them. */
-  readonly seen: SeenViolation[];
+  /** Has the violations of all the seed's runs. */
+  readonly ledger: SeedLedger;
   /** For a follow-up, the attempt that passed. */
   readonly passed?: Attempt;
   /** Runs a plan with a fixed seed, and returns the run with its events. */
-  readonly probe: (plan: SwarmPlan, hooks?: HostServices) => ScenarioRun;
+  readonly probe: SeedLedger['probe'];
   /**
    * Declares that the seed's runs are decided step by step. Announcing each step is slow, so the function that does so
    * is returned only when the seed is repeated after it has lost its worker.
@@ -71,26 +61,4 @@ export interface PlannedRun extends Added {
   readonly plan?: RunPlan;
   /** True if the run has further steps, which were not announced. */
   readonly isPartial?: true;
-}
-
-/** A violation in any run of a seed. `judgeSeed` accounts for it, whichever run represents the seed. */
-export interface SeenViolation extends Attempt {
-  readonly violation: RecordedViolation;
-  /** Makes the same run again. */
-  readonly recurs: () => boolean;
-  /** The meaning of a violation that recurs, in a seed that otherwise passes. It is a mere warning only if the run had a fault that the scenario excludes. */
-  readonly ifRecurring: 'failure' | 'question' | 'warning' | 'cleared';
-}
-
-/** The result of a seed with several short runs. No follow-up comes after it. */
-export interface Conclusion {
-  readonly plan: SwarmPlan;
-  readonly run: ScenarioRun | undefined;
-  /** Without `run`, a passing run whose warnings the seed reports. */
-  readonly warned?: ScenarioRun | undefined;
-  readonly coverage: readonly CheckCoverage[];
-  /** Returns the seed's part of the request matrix, whose repros record the settings. */
-  readonly matrix?: (settings: Settings) => RequestMatrix;
-  /** With a run, only its faults count. */
-  readonly totals?: SeedTotals;
 }

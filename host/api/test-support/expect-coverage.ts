@@ -1,12 +1,7 @@
-import {
-  addedTotals,
-  totalsOfRun,
-  whyCampaignUndecided,
-  type CheckTotal,
-} from '../../../analysis/search/fuzz/check-tally.js';
 import type { Scenario, ScenarioRun } from '../../../harness/index.js';
 import { ScenarioFailure } from './scenario-failure.js';
 import { warnOfSharedModules } from './modules-test.js';
+import { addedTotals, idleRequiredCheck, totalsOfRun, type CheckTotal } from '../../../harness/verdict/check-totals.js';
 
 /**
  * The number of runs after which a check that has received no input is an error. This is half of fast-check's default
@@ -30,11 +25,12 @@ export function expectCoverage(scenario: Scenario, run: ScenarioRun): void {
   const coverage = run.coverage.filter(({ check }) => check !== 'progress');
   const now = { runs: before.runs + 1, totals: addedTotals(before.totals, totalsOfRun(coverage)) };
   seen.set(scenario, now);
-  if (now.runs >= RUNS_WITHOUT_INPUT_MAX) expectChecked(scenario, now.runs, now.totals);
+  const reason = now.runs >= RUNS_WITHOUT_INPUT_MAX ? idleCheckText(now.totals) : undefined;
+  if (reason !== undefined) throw new ScenarioFailure(`? ${scenario.name}   ${now.runs} runs   undecided: ${reason}`);
 }
 
-/** @throws ScenarioFailure if a check that the scenario requires had no input in any of these runs */
-export function expectChecked({ name }: Scenario, runs: number, totals: readonly CheckTotal[]): void {
-  const reason = whyCampaignUndecided(totals);
-  if (reason !== null) throw new ScenarioFailure(`? ${name}   ${runs} runs   undecided: ${reason}`);
+/** Names a check that the scenario requires, and that had no input in any run. */
+export function idleCheckText(totals: readonly CheckTotal[]): string | undefined {
+  const idle = idleRequiredCheck(totals);
+  return idle && `${idle.check} was not checked in any run: ${idle.reason}`;
 }

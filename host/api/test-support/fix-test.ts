@@ -1,7 +1,6 @@
 import { definedFields } from '../../../base/maps.js';
 import { originOf } from '../../../analysis/diagnosis/repro/origin.js';
 import type { Repro } from '../../../analysis/diagnosis/repro/repro.js';
-import type { NotChecked } from '../../../engine/index.js';
 import type { Scenario, ScenarioRun } from '../../../harness/index.js';
 import { searchSentence, undecidedText } from '../../../analysis/report/text/fix-search-lines.js';
 import { testConsole } from '../../../base/node/realm-bridge.js';
@@ -16,7 +15,6 @@ import { isEarlier, RUNTIME_VERSION } from '../../../harness/stored/runtime-vers
 import { localFixHost } from '../../../analysis/search/fixes/local-fix-host.js';
 import { runEvidence } from '../../../analysis/search/fixes/run-evidence.js';
 import { failureText, type Advice } from './failure-text.js';
-import { shrunk } from './find-failure.js';
 import { ScenarioFailure } from './scenario-failure.js';
 import { simulate, simulateFailure } from './simulate.js';
 import { fieldSettings, hasModulesPerNode } from '../../../harness/instances/modules-setting.js';
@@ -24,8 +22,11 @@ import { applySettings } from '../../input/loading/apply-settings.js';
 import { appliesToOwnModules, compareModules, CONFIGURED_MODULES } from '../../workers/jobs/compare-modules.js';
 import { confirmFixPerNode } from '../../../analysis/search/fixes/confirm-fix-per-node.js';
 import { warnOfSharedModules } from './modules-test.js';
-import { fixVerdict } from '../../../analysis/search/fixes/fix-verdict.js';
 import { MARKS } from '../../../analysis/report/html/verdict-marks.js';
+import { shrunk } from './shrunk.js';
+import { gapText } from './warn-of-limits.js';
+import { evidenceOfFix } from '../../../analysis/search/fixes/fix-evidence.js';
+import { ONE_RUN, outcomeOf } from '../../../harness/verdict/outcome.js';
 
 /** Options for `expectFixed`. */
 export interface FixOptions {
@@ -53,7 +54,7 @@ export async function testFix(written: Scenario, repro: Repro, runs: number, adv
   if (perNode !== undefined && !(await appliesToOwnModules(shared, perNode.repro)))
     search = await confirmFixPerNode(repro, CONFIGURED_MODULES, hostFor, runs);
   const sentence = searchSentence({ ...search, origin: originOf(repro) }, repro.property ?? '');
-  const outcome = fixVerdict(search);
+  const { verdict: outcome } = outcomeOf(evidenceOfFix(search), ONE_RUN);
   const verdict = `${MARKS[outcome]} ${shared.name}: ${sentence}`;
   const outside = search.outsideState ? [search.outsideState.message] : [];
   const [first] = search.failures;
@@ -126,8 +127,4 @@ function reportUnconfirmed({ strict }: Scenario, text: string): void {
   const message = `${text}\n  to confirm the fix, ${advice}`;
   if (strict === true) throw new ScenarioFailure(message);
   testConsole().warn(message);
-}
-
-function gapText({ check, reason }: NotChecked): string {
-  return `not checked: ${check}: ${reason}`;
 }

@@ -1,6 +1,6 @@
 import type { AnyProtocol } from '../../../engine/index.js';
-import { withSettings, type Scenario } from '../../../harness/index.js';
-import { fieldSettings, MODULES_PER_NODE } from '../../../harness/instances/modules-setting.js';
+import { type Scenario } from '../../../harness/index.js';
+import { MODULES_PER_NODE } from '../../../harness/instances/modules-setting.js';
 import {
   gapsOfComparison,
   OUTSIDE_STATE,
@@ -12,8 +12,8 @@ import { applySettings } from '../../input/loading/apply-settings.js';
 import { userProtocolsOf } from '../../input/loading/reload-modules.js';
 import { appliesToOwnModules, compareModules, CONFIGURED_MODULES } from '../../workers/jobs/compare-modules.js';
 import { testConsole } from '../../../base/node/realm-bridge.js';
-import { findFailure, type FoundFailure, type SeedRun } from './find-failure.js';
 import { warnOfLimits } from './warn-of-limits.js';
+import { testCampaign, type SeedRun, type ShownSeed } from './test-campaign.js';
 
 /** The protocols about which `warnOfSharedModules` has nothing more to say. */
 const reported = new WeakSet<AnyProtocol>();
@@ -27,31 +27,20 @@ export async function findFailurePerNode(
   scenario: Scenario,
   runs: readonly SeedRun[],
   bug: string | undefined,
-): Promise<{ readonly failure?: FoundFailure; readonly outsideState?: OutsideState | undefined }> {
+): Promise<{ readonly failure?: ShownSeed; readonly outsideState?: OutsideState | undefined }> {
   let comparison = await compareModules(scenario, { bug, mayBeConfigured: true });
   reported.add(scenario.protocol);
   if (comparison.needsSearch === true) {
-    const found = await findFailure(await withModulesPerNode(runs.slice(0, SEEDS_PER_NODE)), bug);
-    if ('outcome' in found && found.outcome.verdict === 'violation') {
-      const shared = withSettings(scenario, fieldSettings(found.run.settings));
-      if (await appliesToOwnModules(shared, found.outcome.repro!))
-        return { failure: { ...found, outsideState: comparison.suspected } };
+    const separated = { scenario: await applySettings(scenario, MODULES_PER_NODE), settings: MODULES_PER_NODE, bug };
+    const { failure } = await testCampaign(separated, runs.slice(0, SEEDS_PER_NODE));
+    if (failure !== undefined) {
+      if (await appliesToOwnModules(scenario, failure.outcome.repro!))
+        return { failure, outsideState: comparison.suspected };
       comparison = CONFIGURED_MODULES;
     }
   }
   warnOfLimits(scenario, gapsOfComparison(withSuspicion(comparison)));
   return { outsideState: comparison.outsideState };
-}
-
-async function withModulesPerNode(runs: readonly SeedRun[]): Promise<SeedRun[]> {
-  const separated = new Map<Scenario, Scenario>();
-  for (const { scenario } of runs)
-    if (!separated.has(scenario)) separated.set(scenario, await applySettings(scenario, MODULES_PER_NODE));
-  return runs.map((run) => ({
-    ...run,
-    scenario: separated.get(run.scenario)!,
-    settings: { ...run.settings, ...MODULES_PER_NODE },
-  }));
 }
 
 /** Says, once for each of the user's protocols, that a test has not looked for state outside the nodes. */

@@ -10,7 +10,6 @@ import { reproOf, type Repro } from '../../../analysis/diagnosis/repro/repro.js'
 import type { Scenario } from '../../../harness/index.js';
 import type { Added } from '../../../harness/check/added.js';
 import { failureText } from './failure-text.js';
-import { findFailure, type FoundFailure, type SeedRun } from './find-failure.js';
 import { ScenarioFailure } from './scenario-failure.js';
 import { SeedsFile } from './seeds-file.js';
 import { simulateFailure } from './simulate.js';
@@ -19,7 +18,12 @@ import type { SeedOutcome } from '../../../analysis/search/index.js';
 import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
 import { findFailurePerNode } from './modules-test.js';
 import { refuseIdleSettings } from '../../../harness/check/refuse-idle-settings.js';
-import { expectPassed } from './expect-passed.js';
+import { testCampaign, type SeedRun, type ShownSeed, type TestCampaign } from './test-campaign.js';
+import { concludeTest } from './test-outcome.js';
+import { shrunk } from './shrunk.js';
+import { askedOfCampaign, CHOSEN_RUNS, type Asked } from '../../../harness/verdict/outcome.js';
+import type { OutsideState } from '../../../harness/instances/outside-state.js';
+import type { ShrinkState } from '../../../analysis/diagnosis/index.js';
 
 /** Options for running a scenario with many seeds in a test. */
 export interface SeedOptions {
@@ -53,25 +57,32 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
   const file = seedsFile === undefined ? null : new SeedsFile(seedsFile);
   const runs = runsOf(scenario, options, file);
   refuseIdleSettings(scenario);
-  const shared = await findFailure(runs, bug);
-  const perNode = 'checks' in shared ? await findFailurePerNode(scenario, runs, bug) : {};
-  const found = perNode.failure ?? shared;
-  if ('checks' in found) {
-    warnOfUnreliableSeeds(options);
-    // An explicit list of seeds is used to reproduce earlier failures, so it need not exercise every check.
-    const isCampaign = typeof options.seeds !== 'object';
-    const seeds = new Set(runs.map(({ seed }) => seed)).size;
-    await expectPassed(scenario, { ...found, outsideState: perNode.outsideState, runs: seeds, bug, isCampaign });
-    return;
-  }
+  const system = { scenario, settings: {}, bug };
+  const campaign = await testCampaign(system, runs);
+  const { failure = campaign.failure, outsideState } = campaign.failure
+    ? {}
+    : await findFailurePerNode(scenario, runs, bug);
+  if (failure === undefined) warnOfUnreliableSeeds(options);
+  const found = failure ?? (await concludeTest(system, campaign, askedOf(scenario, options, campaign), outsideState));
+  if (found === undefined) return;
+  const small = failure === undefined ? null : await shrunk(failure.scenario, failure.outcome.repro!);
   const { seed, verdict } = found.outcome;
   const again = `seeds: [${quoted(seed)}]${bug === undefined ? '' : `, bug: ${quoted(bug)}`}`;
   const reproduce = `${call}, { ${again} })`;
   const look = page ?? `${call}, { ${again}, page: 'run.html' })`;
   const isKept = file !== null && keepSeeds && verdict === 'violation';
-  const kept = isKept ? saveSeed(file, seedsFile!, found.run.scenario, found.outcome) : null;
+  const kept = isKept ? saveSeed(file, seedsFile!, found.scenario, found.outcome) : null;
   const advice = { reproduce, look, ...(page === undefined ? {} : { page }) };
-  throw new ScenarioFailure(await simulateFailure(scenario, () => textOf(found, advice, bug, kept)));
+  throw new ScenarioFailure(
+    await simulateFailure(scenario, () => textOf(found, advice, { small, outsideState, kept })),
+  );
+}
+
+/** A list of seeds reproduces earlier failures, so it need not exercise every check and claim. */
+function askedOf({ strict }: Scenario, { seeds = SEEDS }: SeedOptions, { undecided }: TestCampaign): Asked {
+  const asked = typeof seeds === 'number' ? askedOfCampaign(seeds) : CHOSEN_RUNS;
+  const needsEveryRun = strict === true || undecided.some(({ stored }) => stored !== undefined);
+  return needsEveryRun ? { ...asked, undecidedMax: 0 } : asked;
 }
 
 function warnOfUnreliableSeeds({ seedsFile: path, seeds: asked }: SeedOptions): void {
@@ -93,13 +104,12 @@ function runsOf(
   const chosen = typeof seeds === 'number' ? seedsFrom(first, seeds) : seeds;
   if (chosen.length === 0) throw new UsageError('seeds', 'a test needs at least one seed');
   const kept = new Set(typeof seeds === 'number' ? file?.seeds() : seeds);
-  const current = { scenario, settings: {} };
   const plans = (file?.plans() ?? []).filter(
     (plan) => plan.scenario === scenario.name && plan.bug === (bug ?? scenario.bug),
   );
-  return [...new Set([...kept, ...chosen])].flatMap((seed) => {
+  return [...new Set([...kept, ...chosen])].flatMap((seed): SeedRun[] => {
     const own = plans.filter((plan) => originOf(plan).seed === seed && kept.has(seed));
-    return own.length === 0 ? [{ seed, ...current }] : own.map((stored) => ({ seed, ...current, stored }));
+    return own.length === 0 ? [{ seed }] : own.map((stored) => ({ seed, stored }));
   });
 }
 
@@ -124,11 +134,18 @@ function saveSeed(file: SeedsFile, path: string, scenario: Scenario, outcome: Se
   }
 }
 
+interface FailureDetails {
+  /** Null if the run could not be shrunk. */
+  readonly small: ShrinkState | null;
+  readonly outsideState: OutsideState | undefined;
+  /** The answer of `saveSeed`. */
+  readonly kept: string | null;
+}
+
 function textOf(
-  { run: { scenario, settings }, outcome, small, added, outsideState }: FoundFailure,
+  { scenario, settings, bug, outcome, added }: ShownSeed,
   advice: Parameters<typeof failureText>[2],
-  bug: string | undefined,
-  kept: string | null,
+  { small, outsideState, kept }: FailureDetails,
 ): string {
   const { seed } = outcome;
   const more = (terminal: Terminal): string[] => [

@@ -13,8 +13,12 @@ export function warnOfLimits(scenario: Scenario, notChecked: readonly NotChecked
   const { invariants = [] } = scenario.protocol;
   const known = omitted.get(scenario) ?? new Set([...invariants.map(({ name }) => name), ...namesOfChecks(scenario)]);
   omitted.set(scenario, known);
-  for (const { check, reason } of notChecked) {
-    if (!known.has(check)) testConsole().warn(`${scenario.name}: not checked: ${check}: ${reason}`);
-    known.add(check);
+  for (const entry of notChecked) {
+    if (!known.has(entry.check)) testConsole().warn(`${scenario.name}: ${gapText(entry)}`);
+    known.add(entry.check);
   }
+}
+
+export function gapText({ check, reason }: NotChecked): string {
+  return `not checked: ${check}: ${reason}`;
 }

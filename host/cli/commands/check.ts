@@ -105,7 +105,7 @@ async function check(file: string, flags: CheckFlags, context: CommandContext): 
   terminal.out(text);
   if (takenForPairs && flags.json !== true) terminal.out(terminal.paint('dim', PAIRS));
   if (signal.aborted) return EXIT.interrupted;
-  return verdict === 'ok' ? EXIT.ok : verdict === 'violation' ? EXIT.violation : EXIT.undecided;
+  return EXIT[verdict];
 }
 
 function stalenessOption(text: string): StalenessBound {

@@ -18,8 +18,9 @@ import { latestFailure } from '../latest-failure.js';
 import { COMMON_OPTIONS, countOption, LOGS_HELP, MORE_OPTIONS, settingOption, workersOption } from '../options.js';
 import { runawayReport, warnOfUnwritten } from '../runaway-report.js';
 import { publicReport } from './run.js';
-import { fixVerdict } from '../../../analysis/search/fixes/fix-verdict.js';
-import { REPLAY_VERDICTS, replayOutcome } from '../../../analysis/report/replay-outcome.js';
+import { ONE_RUN, outcomeOf } from '../../../harness/verdict/outcome.js';
+import { evidenceOfFix } from '../../../analysis/search/fixes/fix-evidence.js';
+import { evidenceOfReplay } from '../../../analysis/report/replay-evidence.js';
 
 /** The number of runs for `--real`. */
 const REAL_RUNS = 10;
@@ -130,7 +131,7 @@ async function replay(file: string, flags: ReplayFlags, context: CommandContext)
   }
   terminal.settle();
   const { searchFrom, ...saved } = replayed;
-  const exact = withRunsInCommand({ verdict: REPLAY_VERDICTS[replayOutcome(saved)], ...saved }, flags);
+  const exact = withRunsInCommand({ verdict: outcomeOf(evidenceOfReplay(saved), ONE_RUN).verdict, ...saved }, flags);
   const { report, verdict } =
     searchFrom === undefined
       ? withoutSearch(exact, flags, context)
@@ -188,7 +189,7 @@ async function withSearch(
   const command = fileLines(exact.file, flags.set).reproduce;
   const failure = search.interrupted && search.result !== 'found' ? null : FAILURE_AFTER_SEARCH[search.result];
   return {
-    report: { ...exact, verdict: fixVerdict(search), failure, search },
+    report: { ...exact, verdict: outcomeOf(evidenceOfFix(search), ONE_RUN).verdict, failure, search },
     verdict: fixSearchLines(search, repro.property ?? '', command, terminal),
   };
 }

@@ -37,16 +37,21 @@ import { RunProgress } from '../run-progress.js';
 import { runawayReport, warnOfUnwritten } from '../runaway-report.js';
 import { addedReach } from '../../../harness/reach/reach.js';
 import { mainUncheckedLines, uncheckedLines } from '../../../analysis/report/text/coverage-lines.js';
-import { addedTotals, concludedTotals } from '../../../analysis/search/fuzz/check-tally.js';
 import { codeCoverageLines } from '../../../analysis/report/text/code-coverage-lines.js';
 import type { Terminal } from '../../../analysis/report/text/terminal.js';
 import type { MeasuredJob } from '../../workers/code-coverage/measured-job.js';
 import { CAMPAIGN_FOLDER } from '../../tasks/defaults.js';
 import { addedCoverage, type CodeCoverage } from '../../../analysis/search/fuzz/code-coverage.js';
-import { withDoubts } from '../../../analysis/search/invariants/doubted-invariant.js';
+import { evidenceWithDoubts, withDoubts } from '../../../analysis/search/invariants/doubted-invariant.js';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
 import { paintedSign } from '../../../analysis/report/text/painted-sign.js';
-import { openPoint } from '../../../harness/verdict/open-point.js';
+import { concludedTotals } from '../../../harness/verdict/check-totals.js';
+import { evidenceOf, merge } from '../../../harness/verdict/evidence.js';
+import { gapFinding } from '../../../harness/verdict/finding.js';
+import { outcomeFields, outcomeOf, PLAIN_SEEDS } from '../../../harness/verdict/outcome.js';
+import { notCheckedIn } from '../../../harness/check/coverage.js';
+import { claimGaps } from '../../../harness/reach/claim-gaps.js';
+import { evidenceOfSeed } from '../../../harness/verdict/run-evidence.js';
 
 interface RunFlags {
   readonly seed: string;
@@ -243,8 +248,9 @@ function noteOf({ bugNote }: RunFlags): string[] {
 }
 
 export function exitOf(report: RunReport | ExperimentRunReport | RunawayReport): ExitCode {
-  if (report.expected) return report.notWritten !== undefined ? EXIT.usage : EXIT.ok;
-  return report.verdict === 'undecided' ? EXIT.undecided : EXIT.violation;
+  const outcome = report.kind === 'scenario' ? report.outcome : report.verdict;
+  const lacksFile = 'notWritten' in report && report.notWritten !== undefined;
+  return outcome === 'ok' && lacksFile ? EXIT.usage : EXIT[outcome];
 }
 
 /** Returns the report for `--json`, without the text diagram and the repro. */
@@ -282,28 +288,28 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   const undecided = outcomes.filter(({ verdict }) => verdict === 'undecided').length;
   const repro = failures[0]?.repro ?? outcomes.find(({ warnings }) => warnings)?.warnings![0]!.repro;
   if (repro) await rememberRun(repro);
-  const totals = concludedTotals(outcomes.map(({ checks = [] }) => checks).reduce(addedTotals, []));
-  const idle = totals.flatMap(({ check, runs, reason }) => (runs === 0 ? { check, reason: reason! } : []));
+  const evidence = outcomes.map(evidenceOfSeed).reduce(merge);
+  const totals = concludedTotals(evidence.checks);
+  const idle = notCheckedIn(totals.filter(({ runs }) => runs === 0));
   const { runGaps } = await import('../../../harness/reach/gaps.js');
   const reaches = outcomes.flatMap(({ reach }) => reach ?? []);
   const reach = failures.length === 0 && reaches.length > 0 ? reaches.reduce(addedReach) : undefined;
   const listed = {
-    checked: totals.flatMap(({ check, runs }) => (runs > 0 ? check : [])),
-    notChecked: reach ? [...idle, ...runGaps(reach, idle)] : idle,
+    checked: totals.filter(({ runs }) => runs > 0),
+    notChecked: reach ? [...idle, ...runGaps(reach, idle), ...claimGaps(reach, PLAIN_SEEDS)] : idle,
   };
   const { tryInvariants } = await import('../../tasks/campaign/try-invariants.js');
   const task = { executor: context.pool, log: (text: string) => terminal.err(text) };
   const isInterrupted = context.signal.aborted;
   const doubts = reach && !isInterrupted ? await tryInvariants({ ...job, runs: 1, plainSeed: seeds[0] }, task) : [];
-  const { checked, notChecked, ...doubted } = withDoubts(listed, doubts);
-  const warnings = outcomes.flatMap((outcome) => outcome.warnings ?? []);
-  const open = openPoint({ checked, notChecked, warnings, ...doubted }, 'run');
+  const { checked: _, notChecked, ...doubted } = withDoubts(listed, doubts);
+  const ofInterrupt = evidenceOf(isInterrupted && gapFinding('undecided-runs'));
 
   const report: SeedsReport = {
     kind: 'seeds',
     scenario: target,
     ...(bug === undefined ? {} : { bug }),
-    ...seedsVerdict({ failures, undecided, isInterrupted }, open),
+    ...outcomeFields(outcomeOf(merge(evidenceWithDoubts(evidence, doubts), ofInterrupt), PLAIN_SEEDS)),
     runs: outcomes.length,
     failures: failures.map(publicOutcome),
     undecided,
@@ -369,14 +375,4 @@ function seedsScreen(report: SeedsReport, flags: RunFlags, { terminal }: Command
 function gapLines(report: SeedsReport, { full }: RunFlags, terminal: Terminal): string[] {
   const isFull = full === true || report.undecided > 0;
   return isFull ? uncheckedLines(report.notChecked ?? [], terminal) : mainUncheckedLines(report, 'run', terminal);
-}
-
-/** @param open the reason why runs that have all passed are still undecided, if there is one */
-function seedsVerdict(
-  runs: { readonly failures: readonly unknown[]; readonly undecided: number; readonly isInterrupted: boolean },
-  open: string | undefined,
-): Pick<SeedsReport, 'verdict' | 'whyUndecided'> {
-  if (runs.failures.length > 0) return { verdict: 'violation' };
-  const whyUndecided = runs.undecided > 0 || runs.isInterrupted ? 'some runs have no verdict' : open;
-  return whyUndecided === undefined ? { verdict: 'ok' } : { verdict: 'undecided', whyUndecided };
 }

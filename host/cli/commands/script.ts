@@ -12,6 +12,9 @@ import { ACTIONS, MESSAGES } from '../../../harness/script/actions.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { shellWord } from '../../../analysis/report/shell-words.js';
+import { merge } from '../../../harness/verdict/evidence.js';
+import { ONE_RUN, outcomeOf } from '../../../harness/verdict/outcome.js';
+import { evidenceOfSeed } from '../../../harness/verdict/run-evidence.js';
 
 interface ScriptFlags {
   readonly update?: boolean;
@@ -60,8 +63,8 @@ async function runScripts(
     scripts.push(report);
   }
   if (json) terminal.out(JSON.stringify({ scripts }, null, 2));
-  const verdicts = update ? [] : scripts.map(({ verdict }) => verdict);
-  return verdicts.includes('violation') ? EXIT.violation : verdicts.includes('undecided') ? EXIT.undecided : EXIT.ok;
+  if (update) return EXIT.ok;
+  return EXIT[outcomeOf(scripts.map(evidenceOfSeed).reduce(merge), ONE_RUN).verdict];
 }
 
 const EXAMPLE = `

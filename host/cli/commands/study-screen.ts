@@ -40,7 +40,7 @@ import { fittedTable } from '../../../analysis/report/text/table.js';
 import type { Terminal } from '../../../analysis/report/text/terminal.js';
 import { thresholdText } from '../../../analysis/report/text/threshold-text.js';
 import { traceLines } from '../../../analysis/report/text/trace-lines.js';
-import { hasFailed } from '../../tasks/study/has-failed.js';
+import { MARKS } from '../../../analysis/report/html/verdict-marks.js';
 
 const UNSPLIT_COLUMNS_MAX = 6;
 const TABLE_INDENT = 4;
@@ -56,7 +56,7 @@ export function studyScreen(result: StudyResult, terminal: Terminal, isFull = fa
   const columns = answerColumns(metrics, rows, terminal);
   const shownWarnings = isFull ? warnings : warnings.filter((warning) => concernsAnswer(warning, columns));
   const answers = [answerText(columns, rows), experimentsText(experiments)].filter((text) => text !== undefined);
-  const sign = hasFailed(result) ? '✗ ' : '';
+  const sign = result.verdict === 'ok' ? '' : `${MARKS[result.verdict]} `;
   const headline = `${sign}${result.name}${note === '' ? '' : ', at the highest load'}: ${answers.join('; ') || 'no estimate'}`;
   const described = trace === undefined ? [] : traceLines(legibleReport(trace), isFull);
   const omitted = warnings.length - shownWarnings.length;
@@ -180,7 +180,8 @@ function allTables({ metrics, scenarios }: StudyResult, terminal: Terminal): str
 /** A command stays on one line, so that it can be copied. */
 function warningLines(warning: StudyWarning, terminal: Terminal): string[] {
   const command = 'reproduce' in warning ? [`    ${warning.reproduce}`] : [];
-  return [...flowed('isUnexpected' in warning ? 'violation' : 'warning', warning.message, terminal), ...command];
+  const label = 'isUnexpected' in warning ? 'violation' : warning.kind === 'undecided' ? 'undecided' : 'warning';
+  return [...flowed(label, warning.message, terminal), ...command];
 }
 
 function tableLines({ title, columns, rows, legend }: StudyTable, terminal: Terminal): string[] {

@@ -4,7 +4,6 @@ import type { StudyResult } from '../../tasks/study/run-study.js';
 import { taskOptions, withPool, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { POOL_HELP, workersOption } from '../options.js';
-import { hasFailed } from '../../tasks/study/has-failed.js';
 
 interface StudyFlags {
   readonly out?: string;
@@ -73,8 +72,8 @@ Example, published.yaml:
 
 function statusOf(result: StudyResult): ExitCode {
   if (result.interrupted) return EXIT.interrupted;
-  if (hasFailed(result)) return EXIT.violation;
+  if (result.verdict === 'violation') return EXIT.violation;
   const causes = new Set(result.failures.map(({ cause }) => cause));
   if (causes.has('internal')) return EXIT.internal;
-  return causes.size > 0 ? EXIT.usage : EXIT.ok;
+  return causes.size > 0 ? EXIT.usage : EXIT[result.verdict];
 }

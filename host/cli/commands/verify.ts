@@ -11,6 +11,10 @@ import { chosenScenario, SCENARIO_HELP } from '../chosen-scenario.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { BUG_HELP, seedOption, seedsOption, settingOption } from '../options.js';
+import { evidenceOf, merge, type Evidence } from '../../../harness/verdict/evidence.js';
+import { gapFinding, VIOLATION } from '../../../harness/verdict/finding.js';
+import { ONE_RUN, outcomeFields, outcomeOf } from '../../../harness/verdict/outcome.js';
+import type { JobResults } from '../../workers/pool/jobs.js';
 
 interface VerifyFlags {
   readonly seed: string;
@@ -44,23 +48,40 @@ Examples:
       const target = await chosenScenario(name, 'fuzz', asked.bug, context.terminal);
       const flags = await withPlantedBug(target, asked);
       const { terminal, pool } = context;
-      const reports: VerifyReport[] = [];
+      const results: JobResults['verify'][] = [];
       const bug = flags.bug === undefined ? {} : { bug: flags.bug };
       const source = target === '-' ? { source: (await standardInput()).join('') } : {};
       const seeds = flags.seeds === 1 ? [flags.seed] : seedsFrom(flags.seed, flags.seeds);
       for (const seed of seeds) {
         const watched = pool.submit({ kind: 'verify', target, ...source, settings: flags.set ?? {}, seed, ...bug });
-        reports.push(await watched.catch((error: unknown) => runawayVerifyReport(error, target, seed)));
-        terminal.progress(`${target}   ${reports.length} of ${flags.seeds} seeds`);
+        results.push(await watched.catch((error: unknown) => runawayVerifyReport(error, target, seed)));
+        terminal.progress(`${target}   ${results.length} of ${flags.seeds} seeds`);
       }
       terminal.settle();
-      const bad = reports.filter(({ same }) => !same);
+      const { verdict, whyUndecided } = outcomeFields(
+        outcomeOf(results.map(evidenceOfVerified).reduce(merge), ONE_RUN),
+      );
+      // One seed in which a written fault takes effect is enough, so only all seeds together can lack it.
+      const isOfAll = whyUndecided !== undefined && results.every(({ undecided }) => undecided === undefined);
+      const reports = results.map(({ checks: _, ...report }) =>
+        isOfAll ? { ...report, undecided: whyUndecided } : report,
+      );
+      const differences = reports.filter(({ same }) => !same);
       if (flags.json === true)
-        terminal.out(JSON.stringify({ scenario: target, runs: reports.length, differences: bad, reports }, null, 2));
+        terminal.out(
+          JSON.stringify({ scenario: target, verdict, runs: reports.length, differences, reports }, null, 2),
+        );
       else for (const report of legibleReport(reports)) terminal.out(verifyLine(report, target, terminal));
-      const hasFailed = bad.length > 0 || reports.some(({ violation }) => violation !== undefined);
-      done(hasFailed ? EXIT.violation : reports.some(({ undecided }) => undecided) ? EXIT.undecided : EXIT.ok);
+      done(EXIT[verdict]);
     });
+}
+
+function evidenceOfVerified({ same, violation, undecided, checks }: JobResults['verify']): Evidence {
+  const found = evidenceOf(
+    (!same || violation !== undefined) && VIOLATION,
+    undecided !== undefined && gapFinding('unfinished', undecided),
+  );
+  return { ...found, runs: 1, checks };
 }
 
 function verifyLine(report: VerifyReport, target: string, { paint }: CommandContext['terminal']): string {
@@ -73,7 +94,7 @@ function verifyLine(report: VerifyReport, target: string, { paint }: CommandCont
   return `${paint('green', '✓')} ${about}   ${events} events, digest ${digest}, identical in all three runs${gap}`;
 }
 
-function runawayVerifyReport(error: unknown, scenario: string, seed: string): VerifyReport {
+function runawayVerifyReport(error: unknown, scenario: string, seed: string): JobResults['verify'] {
   if (!(error instanceof RunawayHandler)) throw error;
-  return { scenario, seed, digest: null, events: 0, same: false, difference: error.message };
+  return { scenario, seed, digest: null, events: 0, same: false, difference: error.message, checks: [] };
 }

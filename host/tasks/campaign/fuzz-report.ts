@@ -2,10 +2,8 @@ import { definedFields } from '../../../base/maps.js';
 import { counted } from '../../../checkers/values.js';
 import { campaignGaps } from '../../../analysis/search/fuzz/campaign-gaps.js';
 import { byRankedCause } from '../../../analysis/search/fuzz/causes.js';
-import { checkedRunsOf, concludedTotals, whyCampaignUndecided } from '../../../analysis/search/fuzz/check-tally.js';
-import { rareFinalChecks } from '../../../analysis/search/fuzz/skipped-final-checks.js';
 import type { CampaignState } from '../../../analysis/search/index.js';
-import { notCheckedIn } from '../../../harness/check/coverage.js';
+import { isPrecondition, notCheckedIn } from '../../../harness/check/coverage.js';
 import { untriedAssumptions } from '../../../harness/reach/assumptions-reach.js';
 import { addedReport } from '../../../analysis/report/json/added-report.js';
 import type { CampaignKey } from './campaign-key.js';
@@ -13,7 +11,14 @@ import type { FuzzReport } from '../../../analysis/report/json/campaign-reports.
 import type { SavedFailure } from './repro-files.js';
 import { commandLine, fileLines } from '../../../analysis/report/reproduce.js';
 import type { SmallFailure } from './shrink-failures.js';
-import { isPrecondition } from '../../../harness/check/checks-nothing.js';
+import {
+  checkedRunsOf,
+  concludedTotals,
+  idleRequiredCheck,
+  rareFinalChecks,
+} from '../../../harness/verdict/check-totals.js';
+import { claimGaps } from '../../../harness/reach/claim-gaps.js';
+import type { Asked } from '../../../harness/verdict/outcome.js';
 
 /** With fewer runs than this, the rule of three (3/n) is a poor approximation. */
 const RULE_OF_THREE_RUNS_MIN = 30;
@@ -22,6 +27,7 @@ const RULE_OF_THREE_RUNS_MIN = 30;
 export function fuzzReport(
   key: CampaignKey,
   state: CampaignState,
+  asked: Asked,
   failures: readonly SavedFailure[],
   small: ReadonlyMap<SavedFailure, SmallFailure> = new Map(),
 ): Omit<FuzzReport, 'verdict' | 'interrupted' | 'campaign'> {
@@ -29,9 +35,11 @@ export function fuzzReport(
   const { runs, undecided, events, failed, marks, faults, seconds, tally } = state;
   const checks = concludedTotals(tally.checks ?? []);
   const checkedRuns = Math.min(runs - undecided, checkedRunsOf(checks));
-  const isUnchecked = runs === 0 || whyCampaignUndecided(checks) !== null;
+  const isUnchecked = runs === 0 || idleRequiredCheck(checks) !== undefined;
   const idle = notCheckedIn(checks.filter((one) => one.runs === 0));
   const rarelyChecked = failures.length > 0 ? [] : rareFinalChecks(checks, runs);
+  // Gaps matter only if the campaign found no failure.
+  const untried = failures.length > 0 ? [] : [...claimGaps(tally.reach, asked), ...campaignGaps(tally, idle)];
   return {
     scenario,
     ...(bug === undefined ? {} : { bug }),
@@ -56,8 +64,7 @@ export function fuzzReport(
         : 3 / checkedRuns,
     checked: checks.filter((one) => one.runs > 0 && !isPrecondition(one)).map(({ check, runs }) => ({ check, runs })),
     ...(rarelyChecked.length > 0 && { rarelyChecked }),
-    // Gaps matter only if the campaign found no failure.
-    notChecked: [...idle, ...setAsideGap(tally), ...(failures.length > 0 ? [] : campaignGaps(tally, idle))],
+    notChecked: [...idle, ...setAsideGap(tally), ...untried],
     ...reachReport(tally, failures.length > 0),
     marks,
     missed: tally.missed,

@@ -6,7 +6,7 @@ import { isEarlier } from '../../../harness/stored/runtime-version.js';
 import { originOf } from '../../../analysis/diagnosis/repro/origin.js';
 import { EARLIER_FAILURES_PASS, findSavedCampaign, retireCampaign } from './saved-campaign.js';
 import type { StoredCampaign } from './stored-campaign.js';
-import { countedFailures, runCampaign, type CampaignState } from '../../../analysis/search/fuzz/campaign.js';
+import { runListed, countedFailures, runCampaign, type CampaignState } from '../../../analysis/search/fuzz/campaign.js';
 import { byCause, byRankedCause, withCurrentMessages, withExaminations } from '../../../analysis/search/fuzz/causes.js';
 import { checkArgument, rules } from '../check-options.js';
 import { CAMPAIGN_FOLDER, FUZZ_RUNS } from '../defaults.js';
@@ -34,7 +34,8 @@ import { withDoubts, type DoubtedInvariant } from '../../../analysis/search/inva
 import { ignoreInterrupted } from '../../workers/pool/interruption.js';
 import { withComparison } from '../../../harness/instances/outside-state.js';
 import { tryModules, withTrialFailure } from './try-modules.js';
-import { campaignVerdict } from '../../../analysis/search/fuzz/campaign-verdict.js';
+import { evidenceOfCampaign } from '../../../analysis/search/fuzz/campaign-evidence.js';
+import { askedOfCampaign, outcomeFields, outcomeOf } from '../../../harness/verdict/outcome.js';
 
 /** Options for {@link fuzz}. They match the flags of `splitbrain fuzz`. */
 export interface FuzzOptions extends TaskOptions {
@@ -174,11 +175,22 @@ export function fuzzKnownFirst(
     const explained = options.keepGoing === true ? failures : (byRankedCause(failures)[0] ?? []);
     const small = options.shrink === false ? undefined : await shrinkFailures(explained, repros, task, budget);
     const coverage = coverageOfCampaign(state.tally, folder, key.shard);
-    const plain = repros.withWarningFiles(fuzzReport(key, state, failures, small));
-    const summary = withComparison(plain, file.modules);
-    const { writeErrors } = folder;
-    const evidence = { ...withDoubts(summary, file.doubtedInvariants), ...coverage, interrupted: task.signal.aborted };
-    return { ...campaignVerdict(evidence), ...evidence, campaign: file.path, writeErrors };
+    const asked = askedOfCampaign((key.shard?.of ?? 1) === 1 ? state.runs : 0);
+    const summary = withComparison(
+      repros.withWarningFiles(fuzzReport(key, state, asked, failures, small)),
+      file.modules,
+    );
+    const { doubtedInvariants: doubts } = file;
+    const { aborted: interrupted } = task.signal;
+    const end = { asked, doubts, hasOutsideState: summary.outsideState !== undefined, isInterrupted: interrupted };
+    return {
+      ...outcomeFields(outcomeOf(evidenceOfCampaign(state.tally, end), asked)),
+      ...withDoubts(summary, doubts),
+      ...coverage,
+      interrupted,
+      campaign: file.path,
+      writeErrors: folder.writeErrors,
+    };
   });
 }
 
@@ -275,34 +287,16 @@ async function stillFailing(
   task: Task,
 ): Promise<CampaignState | null> {
   if (known.length === 0) return null;
-  const state = await runListed([...new Set(known)], new SeedRunner(key, task, { stored }), options, task);
+  const seeds = [...new Set(known)];
+  const runner = new SeedRunner(key, task, { stored });
+  const host = {
+    workers: Math.min(task.workers, seeds.length),
+    now: () => performance.now(),
+    stopped: () => task.signal.aborted,
+    run: (batch: readonly string[]) => runner.run(batch),
+  };
+  const state = await runListed(seeds, host, options.keepGoing === true ? Infinity : 1);
   return state.failed > 0 ? state : null;
-}
-
-function runListed(
-  seeds: readonly string[],
-  runner: SeedRunner,
-  { keepGoing }: FuzzOptions,
-  task: Task,
-): Promise<CampaignState> {
-  return runCampaign(
-    {
-      workers: Math.min(task.workers, seeds.length),
-      now: () => performance.now(),
-      stopped: () => task.signal.aborted,
-      // A campaign counts its seeds up, so its numbers serve as indices into the list.
-      run: (indices) => runner.run(indices.map((index) => seeds[Number(index)]!)),
-    },
-    {
-      prefix: '',
-      first: 0,
-      shard: 0,
-      of: 1,
-      runs: seeds.length,
-      timeMs: Infinity,
-      failuresMax: keepGoing === true ? Infinity : 1,
-    },
-  );
 }
 
 type SavedWork = Pick<CampaignState, 'tally' | 'seconds'>;

@@ -18,7 +18,8 @@ import type { StoredCampaign } from './stored-campaign.js';
 import { withDoubts } from '../../../analysis/search/invariants/doubted-invariant.js';
 import { withComparison } from '../../../harness/instances/outside-state.js';
 import { withTrialFailure, type ModulesTrial } from './try-modules.js';
-import { campaignVerdict } from '../../../analysis/search/fuzz/campaign-verdict.js';
+import { evidenceOfCampaign } from '../../../analysis/search/fuzz/campaign-evidence.js';
+import { askedOfCampaign, outcomeFields, outcomeOf } from '../../../harness/verdict/outcome.js';
 
 /** Options for {@link mergeCampaigns}. */
 export interface MergeOptions {
@@ -68,18 +69,27 @@ export async function mergeCampaigns(files: readonly string[], options: MergeOpt
   const missing = Array.from({ length: place.of }, (_, shard) => shard)
     .filter((shard) => !present.has(shard))
     .map((shard) => shardText({ shard, of: place.of }));
+  // The first seed that no shard has run ends the consecutive ones.
+  const firstUnrun = Math.min(...shards.map((shard) => shard.place.shard + shard.tally.runs * place.of));
+  const asked = askedOfCampaign(missing.length > 0 ? 0 : firstUnrun);
   const summary = fuzzReport(
     key,
     state,
+    asked,
     withExaminations(state.failures, examined).map((failure) => repros.save(failure)),
   );
   const report = withComparison(repros.withWarningFiles(summary), modules);
   // All shards try the invariants on the same seeds, and the longest on the most.
   const [longest] = shards.filter(({ isOver }) => isOver).toSorted((a, b) => b.tally.runs - a.tally.runs);
-  const evidence = {
-    ...(state.failed > 0 ? report : withDoubts(report, longest?.doubtedInvariants ?? [])),
+  const doubts = state.failed > 0 ? [] : (longest?.doubtedInvariants ?? []);
+  const interrupted = shards.some(({ isOver }) => !isOver);
+  const hasOutsideState = report.outsideState !== undefined;
+  const end = { asked, doubts, hasOutsideState, isInterrupted: interrupted, lacksShards: missing.length > 0 };
+  return {
+    ...outcomeFields(outcomeOf(evidenceOfCampaign(state.tally, end), asked)),
+    ...withDoubts(report, doubts),
     ...coverageOfCampaign(tally, folder),
-    interrupted: shards.some(({ isOver }) => !isOver),
+    interrupted,
     shards: shards.map((shard) => ({
       shard: shardText(shard.place),
       file: shard.file,
@@ -88,7 +98,6 @@ export async function mergeCampaigns(files: readonly string[], options: MergeOpt
     })),
     missing,
   };
-  return { ...campaignVerdict(evidence), ...evidence };
 }
 
 /** All shards compare the same runs, but each repeats only its own seeds with separate modules. */

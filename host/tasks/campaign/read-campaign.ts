@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { UsageError } from '../../../base/errors.js';
 import {
+  coverageCode,
   doubtedInvariants,
   outsideState,
   reach,
@@ -30,6 +31,7 @@ const checks = z.array(
     check: z.string(),
     runs: count,
     reason: z.string().nullable(),
+    code: coverageCode,
     isRequired: z.boolean(),
     corrupted: z.object({ runs: count, whyUnnoticed: z.string().nullable() }).optional(),
     skipped: z.object({ runs: count, advice: z.string() }).optional(),

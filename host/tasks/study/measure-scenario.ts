@@ -27,6 +27,8 @@ import { RunMeters } from './run-meters.js';
 import { plannedEnd } from './service-metrics.js';
 import { TrafficMeter } from './traffic/traffic-meter.js';
 import { keepingViolation } from '../../../harness/verdict/decide.js';
+import { evidenceOfRun } from '../../../harness/verdict/run-evidence.js';
+import { CHOSEN_RUNS, missedObligation } from '../../../harness/verdict/outcome.js';
 
 export interface MeasureOptions {
   readonly seed: string;
@@ -102,6 +104,7 @@ function measureOnce(scenario: Scenario, options: MeasureOptions, host: HostServ
     verdict: run.verdict,
     ...(run.violations[0] && { violated: run.violations[0].property }),
     ...(isUnexpected(run, context) && { isUnexpected: true as const }),
+    ...(context === undefined && obligationsOf(run)),
     ...warningsOf(run),
     digest: run.result.digest,
     values: { ...measure(totals, hasHistory ? timeline : null), ...measureParts(run, simulatedPeriod, host) },
@@ -128,6 +131,13 @@ function thresholdsFor(scenario: Scenario, options: MeasureOptions, host: HostSe
   if (outageAfter !== undefined) return { outageAfter, partOutageAfter: outageAfter };
   const { reached: _, ...withoutProgress } = host;
   return thresholds ?? faultFreeThresholds(scenario, { seed, host: withoutProgress });
+}
+
+/** The faults of a placement come from its trace, so only a scenario that the user wrote has obligations. */
+function obligationsOf(run: ScenarioRun): Pick<Measurements, 'obligations' | 'hasQuestion'> {
+  const obligations = evidenceOfRun(run).checks.filter((total) => missedObligation(total, CHOSEN_RUNS) !== undefined);
+  const hasQuestion = run.verdict === 'ok' && run.warnings.some(({ isQuestion }) => isQuestion);
+  return { ...(obligations.length > 0 && { obligations }), ...(hasQuestion && { hasQuestion }) };
 }
 
 /** Keeps the first warning of each kind. */

@@ -11,6 +11,7 @@ import type { JoinedOutage, OutageAccount } from './estimator/outage-account.js'
 import type { Timing } from './mark-timer.js';
 import type { OfferedLoad } from './offered-load.js';
 import type { Configuration, Study } from './plan.js';
+import type { CheckTotal } from '../../../harness/verdict/check-totals.js';
 
 /** The measurements from one seed of a scenario or an experiment. */
 export interface Measurements {
@@ -19,6 +20,10 @@ export interface Measurements {
   readonly violated?: string;
   /** Set if the scenario does not expect that violation, and no wiped disk of a trace explains it. */
   readonly isUnexpected?: true;
+  /** The written faults and the like, with `runs` 1 for each that took place. Absent if there are none. */
+  readonly obligations?: readonly CheckTotal[];
+  /** Set if the scenario must say whether a warning of the run is acceptable. */
+  readonly hasQuestion?: true;
   /** The first warning of each kind. Absent if there is none. */
   readonly warnings?: readonly Pick<Warning, 'kind' | 'message'>[];
   /** Values by metric name; null if a metric could not be measured. Empty for an experiment. */

@@ -47,6 +47,8 @@ import { hiddenOutageWarnings, ownThresholds, withCommonThresholds, type OwnThre
 import { markWarnings } from './time-until.js';
 import { violationWarnings } from './violation-warnings.js';
 import type { TraceScenarios } from './fleet/trace-scenarios.js';
+import { studyOutcome } from './study-outcome.js';
+import type { RunVerdict } from '../../../harness/index.js';
 
 type Run = Measured | FailedRun;
 
@@ -59,6 +61,8 @@ export interface StudyOptions extends TaskOptions {
 /** The results of a study. */
 export interface StudyResult {
   readonly name: string;
+  /** The outcome. If a configuration makes it `undecided`, a warning of that kind has the reason. */
+  readonly verdict: RunVerdict;
   /** The number of seeds per configuration. */
   readonly seeds: number;
   /** The failure trace that the protocols faced, if the study names one. */
@@ -129,19 +133,23 @@ export function runStudy(file: string, options: StudyOptions = {}): Promise<Stud
       throw failed[0]!.error;
 
     const summed = sumUp(study, measured, failed);
+    const ends = {
+      // An experiment whose runs all failed has no table, which would read as "0 of 0 within tolerance".
+      experiments: sumUpFigures(study, measured).filter(({ rows }) => rows.length > 0 || failed.length === 0),
+      failures: failed.map((run) => failureOf(study, run)),
+    };
+    const { verdict, undecided } = studyOutcome(study, measured, ends, task.signal.aborted);
     const results = {
       ...(replay && { trace: replay.summary }),
       ...thresholdOf(study),
       metrics: metricsOf(study, measured),
       scenarios: summed,
-      // An experiment whose runs all failed has no table, which would read as "0 of 0 within tolerance".
-      experiments: sumUpFigures(study, measured).filter(({ rows }) => rows.length > 0 || failed.length === 0),
-      warnings: warningsOf(study, measured, summed, thresholds),
-      failures: failed.map((run) => failureOf(study, run)),
+      ...ends,
+      warnings: [...undecided, ...warningsOf(study, measured, summed, thresholds)],
     };
     const { version, build, scenarios } = header;
     const checksums = { [study.name]: createHash('sha256').update(text).digest('hex'), ...scenarios };
-    const finished = { name: study.name, seeds: study.seeds, ...results, resumed: earlier.length };
+    const finished = { name: study.name, verdict, seeds: study.seeds, ...results, resumed: earlier.length };
     if (task.signal.aborted) return { ...finished, files: [], interrupted: true };
     const sources = studySources(study, file, programs, saved.reads, await excerptsOf(study, file, replay));
     const changed = changedFiles(saved.reads);

@@ -70,6 +70,8 @@ const RESULTS: Readonly<Record<RemoteJob['kind'], z.ZodType>> = {
     load: z.object({ until: number, scripted: count, clients: clientLoad.nullable() }).optional(),
     period: z.object({ from: number, to: number }).optional(),
     operations: count.optional(),
+    obligations: failureShape.shape.checks,
+    hasQuestion: z.literal(true).optional(),
     warnings: z.array(z.object({ kind: z.enum(WARNING_KINDS), message: text })).optional(),
     unanswered: z.object({ all: number, overdue: number }).optional(),
     longestExcused: number.optional(),

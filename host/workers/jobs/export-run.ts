@@ -2,7 +2,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../../base/errors.js';
 import { formatDuration } from '../../../engine/time.js';
-import { readTrace, readTraceEvents } from '../../../engine/trace/file.js';
+import { readTraceEvents } from '../../../engine/trace/file.js';
 import { EXPORTS, isEmptyFor, type RunExport } from '../../../analysis/report/exports/exports.js';
 import type { MeasuredPart } from '../../../analysis/report/model/parts.js';
 import { buildRunModel, type RunModel } from '../../../analysis/report/model/run-model.js';
@@ -23,6 +23,7 @@ import type { Executor } from '../pool/executor.js';
 import { withoutSecrets } from '../secret-settings.js';
 import { looksLikeRepro } from '../../../analysis/diagnosis/repro/file-kind.js';
 import { shellWord } from '../../../analysis/report/shell-words.js';
+import { readShownTrace } from '../../../harness/run/trace-frame.js';
 
 export interface ExportFlags {
   readonly to: string;
@@ -147,7 +148,7 @@ function traceAs(
   { from = 0, until, part }: ExportFlags,
 ): string | readonly string[] {
   const { text, needsStates, needsParts, protocol } = form;
-  const recorded = readTrace(linesOf(new TextPieces(trace)));
+  const recorded = readShownTrace(linesOf(new TextPieces(trace)));
   const model = buildRunModel(withoutSecrets(recorded, recorded.header.settings));
   const { header } = model.record;
   if (needsParts === true && model.parts.length === 0)

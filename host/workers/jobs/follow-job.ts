@@ -23,8 +23,7 @@ export async function executeFollow(
     ...(typeof how === 'string' && { protocolNamed: await handlersOf(how, mapping, load) }),
     ...(bug !== undefined && { bug }),
   });
-  const ofConforming = followed.undecided === null ? 'ok' : 'undecided';
-  return { trace, verdict: followed.departure === null ? ofConforming : 'violation', ...followed };
+  return { trace, ...followed };
 }
 
 /**

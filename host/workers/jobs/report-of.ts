@@ -23,7 +23,6 @@ import { relatedSteps } from '../../../analysis/diagnosis/explain/programs/relev
 import { evidenceDrawing } from './evidence-drawing.js';
 import { silently } from './execution-mode-note.js';
 import { writeOutputs, type Outputs } from './run-outputs.js';
-import { isWritten } from '../../../harness/check/written-faults.js';
 
 /** Writes a run's output files and builds its report. The page of a failure runs it again, so programs need a macrotask. */
 export function reportOf(
@@ -59,6 +58,7 @@ export function reportOf(
     ...(run.bug === undefined ? {} : { bug: run.bug }),
     nodes: typeof scenario.nodes === 'number' ? scenario.nodes : scenario.nodes.length,
     clients: clientsOf(scenario, run.added).length,
+    outcome: run.outcome,
     verdict: run.verdict,
     expected: run.expected,
     expects: typeof scenario.expects === 'object' ? `a violation of ${scenario.expects.violation}` : 'ok',
@@ -102,7 +102,11 @@ function notesReport(run: ScenarioRun, ofCommand: readonly string[]): Pick<RunRe
     ...planNotes(run, ofFuzzer),
     ...ofTheorem,
     ...tornElementNotes(run),
-    ...notesOf(run.result, run.scenario.faults?.length ?? 0, run.coverage.some(isWritten)),
+    ...notesOf(
+      run.result,
+      run.scenario.faults?.length ?? 0,
+      run.coverage.some(({ code }) => code === 'written-fault'),
+    ),
   ];
   const settingNotes = [...ofFuzzer, ...ofTheorem];
   return { notes, ...(settingNotes.length > 0 && { settingNotes }) };

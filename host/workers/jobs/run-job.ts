@@ -1,9 +1,15 @@
-import { UsageError, type HostServices, type Micros } from '../../../engine/index.js';
+import { type TraceLevel, UsageError, type HostServices, type Micros } from '../../../engine/index.js';
 import { PURPOSE } from '../../../harness/run/purpose.js';
 import type { RunReport } from '../../../analysis/report/json/reports.js';
 import { runLines } from '../../../analysis/report/reproduce.js';
 import { inMacrotask } from '../../../base/node/macrotask.js';
-import { runScenario, type RunOptions, type ScenarioRun, type Settings } from '../../../harness/index.js';
+import {
+  type Scenario,
+  runScenario,
+  type RunOptions,
+  type ScenarioRun,
+  type Settings,
+} from '../../../harness/index.js';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
 import { isIntroductionName } from '../../../scenarios/introductions.js';
 import { checkOutputs } from '../../output/check-outputs.js';
@@ -13,15 +19,26 @@ import type { Job, JobResults } from '../pool/jobs.js';
 import { clockSkewNote } from './clock-skew-note.js';
 import { reconciled } from './execution-mode-note.js';
 import { withTrueScale } from './shortened-run.js';
-import { skipSteady } from '../../../harness/timeline/skip-steady.js';
+import { type ShortenedScenario, skipSteady } from '../../../harness/timeline/skip-steady.js';
 import { definedFields } from '../../../base/maps.js';
 import { reportOf } from './report-of.js';
 import { drawableOutputs, forLatencyPage, forPage, levelFor, type Outputs } from './run-outputs.js';
 import { applySettings } from '../../input/loading/apply-settings.js';
-import { openPoint } from '../../../harness/verdict/open-point.js';
 import { refuseIdleSettings } from '../../../harness/check/refuse-idle-settings.js';
+import { withFinalOutcome } from '../../../analysis/report/run-outcome.js';
 
 type RunJob = Extract<Job, { kind: 'run' }>;
+
+/** A run that is ready to be made, with all that its files and its report need. */
+interface PreparedRun {
+  /** The scenario with the job's settings, and with `--skip-steady` its shortened form. */
+  readonly whole: Scenario;
+  readonly shortened: ShortenedScenario | undefined;
+  readonly options: RunOptions & { readonly host: HostServices };
+  readonly outputs: Outputs;
+  /** Runs a simulation, and adds a position in the scenario file to its errors. */
+  readonly inFile: typeof inMacrotask;
+}
 
 /** Runs a scenario or an experiment, writes the requested files, and returns the report. */
 export async function executeRun(
@@ -35,59 +52,74 @@ export async function executeRun(
   const loaded = await load(job.target, job.source);
   if (loaded.kind === 'experiment')
     return (await import('./experiment-job.js')).executeExperiment(loaded, job, progress);
+  const prepared = await prepare(job, loaded, host, drawnEventsMax);
+  const { whole, shortened, options, outputs } = prepared;
+  const settings = { ...job.settings, ...shortened?.settings };
+  const level = levelFor(outputs, shortened?.scenario ?? whole);
+  const { run, notes } = await simulate(job, prepared, level, progress);
+
+  const commands = runLines(job.target, job.seed, job.settings, job.bug, job.online);
+  let report = await inMacrotask(() => reportOf(run, settings, level, { ...outputs, notes }, commands));
+  report = shortened
+    ? withTrueScale(report, run, shortened, whole)
+    : await withCaptions(report, run, options, settings);
+  report = withFinalOutcome(await withTriedInvariants(report, run, host));
+  const repro = job.withRepro === true ? await reproOf(run, settings) : undefined;
+  return repro === undefined ? report : { ...report, repro };
+}
+
+/** @throws UsageError if a setting or a requested file does not fit the scenario */
+async function prepare(
+  job: RunJob,
+  loaded: Scenario,
+  host: HostServices,
+  drawnEventsMax?: number,
+): Promise<PreparedRun> {
   if (job.htmlFile !== undefined) pageHtml();
   const whole = await applySettings(loaded, job.settings);
   refuseIdleSettings(whole);
   if (job.evidenceFile !== undefined && whole.check === undefined)
     throw new UsageError('no-evidence', `--evidence needs a history check, but ${whole.name} has none`);
-  const given = {
-    seed: job.seed,
-    host,
-    ...definedFields(job, ['bug', 'online']),
-  };
+  const options = { seed: job.seed, host, ...definedFields(job, ['bug', 'online']) };
   const inFile = await errorsLocatedIn(whole.file, job.source);
-  const shortened = job.skipsSteady === true ? await inFile(() => skipSteady(whole, given)) : undefined;
+  const shortened = job.skipsSteady === true ? await inFile(() => skipSteady(whole, options)) : undefined;
   const scenario = shortened?.scenario ?? whole;
-  const settings = { ...job.settings, ...shortened?.settings };
   const page =
     scenario.history === 'measured' ? await forLatencyPage(job.htmlFile) : await forPage(scenario, job.htmlFile, host);
   const { verdictPage } =
     job.evidenceFile === undefined ? {} : await import('../../../analysis/report/html/pages/verdict-page.js');
   const outputs: Outputs = {
-    ...('latencyPage' in page ? job : await inFile(() => drawableOutputs(job, scenario, given, drawnEventsMax))),
+    ...('latencyPage' in page ? job : await inFile(() => drawableOutputs(job, scenario, options, drawnEventsMax))),
     ...page,
     ...(verdictPage && { verdictPage }),
   };
-  const level = levelFor(outputs, scenario);
-  const shown = await inFile(() =>
+  return { whole, shortened, options, outputs, inFile };
+}
+
+/** Makes the run. It fails if any other execution of it has had a violation, such as the preview for a page. */
+async function simulate(
+  job: RunJob,
+  { whole, shortened, options, outputs, inFile }: PreparedRun,
+  level: TraceLevel,
+  progress: (done: number, time?: Micros) => void,
+): Promise<{ readonly run: ScenarioRun; readonly notes: readonly string[] }> {
+  const scenario = shortened?.scenario ?? whole;
+  const isRecorded = level === 'states';
+  const reached = throttled(options.host, (time) => progress(Math.min(1, time / scenario.until), time));
+  const traced = await inFile(() =>
     runScenario(scenario, {
-      ...given,
-      host: { ...host, reached: throttled(host, (time) => progress(Math.min(1, time / scenario.until), time)) },
+      ...options,
+      host: { ...options.host, reached },
       trace: level,
-      executionMode: level === 'states' ? 'recorded' : 'direct',
+      executionMode: isRecorded ? 'recorded' : 'direct',
       // A trace records every choice, so that it can be replayed exactly.
       choices: { record: job.traceFile !== undefined },
     }),
   );
-  const lines = runLines(job.target, job.seed, job.settings, job.bug, job.online);
-  const runDirect = level === 'states' ? () => runScenario(scenario, { ...given, ...PURPOSE.verdict }) : undefined;
-  const { run, notes: modeNotes } = reconciled(shown, [shortened?.violation, outputs.previewViolation], runDirect);
-  // The repetition is in direct mode, so it says nothing about a run that depends on its mode.
-  const notes = modeNotes.length > 0 ? modeNotes : clockSkewNote(shown, given);
-  const plain = await inMacrotask(() => reportOf(run, settings, level, { ...outputs, notes }, lines));
-  const told = shortened
-    ? withTrueScale(plain, run, shortened, whole)
-    : await withCaptions(plain, run, given, settings);
-  const report = withOpenPoint(await withTriedInvariants(told, run, host));
-  const repro = job.withRepro === true ? await reproOf(run, settings) : undefined;
-  return repro === undefined ? report : { ...report, repro };
-}
-
-/** A run that has passed is undecided as the result of a command, if it has not tested what the scenario asks for. */
-function withOpenPoint(report: RunReport): RunReport {
-  const undecided =
-    report.verdict === 'ok' && report.expected ? openPoint({ ...report, checked: undefined }, 'run') : undefined;
-  return undecided === undefined ? report : { ...report, verdict: 'undecided', undecided, expected: false };
+  const runDirect = isRecorded ? () => runScenario(scenario, { ...options, ...PURPOSE.verdict }) : undefined;
+  const { run, notes } = reconciled(traced, [shortened?.violation, outputs.previewViolation], runDirect);
+  // The note about clocks repeats the run in direct mode, so it says nothing about a run that depends on its mode.
+  return { run, notes: notes.length > 0 ? notes : clockSkewNote(traced, options) };
 }
 
 async function withCaptions(

@@ -23,10 +23,9 @@ export async function executeScript(job: ScriptJob, load: LoadScenario, host: Ho
   const protocolNamed = await protocolOfScript(text, file, load);
   const outcome = await inMacrotask(() => runScript(text, { file: shown(file), protocolNamed, host }));
   if (job.traceFile !== undefined || job.htmlFile !== undefined) await writeRun(outcome, job, host);
-  const { text: answered, difference, undecided, notChecked, steps, run } = outcome;
+  const { text: answered, verdict, difference, undecided, notChecked, steps, run } = outcome;
   const found = run.judged?.violations ?? run.simulation.violations;
   const violations = found.map(({ property, message }) => ({ property, message }));
-  const verdict = difference !== null ? 'violation' : undecided !== null ? 'undecided' : 'ok';
   return {
     file,
     verdict,

@@ -11,18 +11,18 @@ import {
 } from '../../../engine/index.js';
 import { formatFrame } from '../../../base/stack-frames.js';
 import { changesBetween, valueAt } from '../../../engine/trace/changes.js';
-import type { VerifyReport } from '../../../analysis/report/json/reports.js';
 import { inMacrotask } from '../../../base/node/macrotask.js';
 import { applySettings } from '../../input/loading/apply-settings.js';
 import { verifyInstances, verifyScenario, type Difference } from '../../../analysis/search/fuzz/verify.js';
 import type { LoadScenario } from '../../input/loading/load.js';
 import { locateFrame } from '../../input/loading/user-sources.js';
-import type { Job } from '../pool/jobs.js';
+import type { Job, JobResults } from '../pool/jobs.js';
 import { withPoisonedGlobals } from './poison.js';
 import { PowerWatch, type InexactPower } from './power-watch.js';
 import { shown } from '../../input/files/files.js';
 import { reloadModules } from '../../input/loading/reload-modules.js';
 import { fieldSettings } from '../../../harness/instances/modules-setting.js';
+import { totalsOfRun } from '../../../harness/verdict/check-totals.js';
 
 /** The number of characters that are shown on each side of a difference. */
 const CONTEXT = 30;
@@ -31,7 +31,7 @@ export async function executeVerify(
   job: Extract<Job, { kind: 'verify' }>,
   load: LoadScenario,
   host: HostServices,
-): Promise<VerifyReport> {
+): Promise<JobResults['verify']> {
   const loaded = await load(job.target, job.source);
   if (loaded.kind === 'experiment')
     throw new UsageError('verify', `${job.target} is an experiment, but verify needs a scenario`);
@@ -39,10 +39,11 @@ export async function executeVerify(
   // Locating a frame reads the working directory, which is not possible while `process` is disabled.
   const { locate: _, ...services } = host;
   const options = { host: services, ...(job.bug === undefined ? {} : { bug: job.bug }) };
-  const { digest, events, difference, findings, violation, setupFailure } = await inMacrotask(() =>
+  const { digest, events, difference, findings, violation, setupFailure, exhausted, coverage } = await inMacrotask(() =>
     verifyScenario(scenario, job.seed, withPoisonedGlobals, options),
   );
   const finding = findings[0];
+  const undecided = setupFailure ?? exhausted;
   const report = {
     scenario: scenario.name,
     seed: job.seed,
@@ -51,8 +52,9 @@ export async function executeVerify(
     same: difference === null && finding === undefined,
     ...(finding === undefined ? {} : { rule: finding.property }),
     ...(violation && { violation: `${violation.property} is violated: ${violation.message}` }),
-    ...(setupFailure === undefined ? {} : { undecided: setupFailure }),
+    ...(undecided !== undefined && { undecided }),
     difference: finding === undefined ? describeDifference(difference) : describeFinding(finding),
+    checks: totalsOfRun(coverage),
   };
   if (!report.same) return report;
   const powers = new PowerWatch();

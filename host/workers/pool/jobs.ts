@@ -47,6 +47,7 @@ import type { DoubtedInvariant } from '../../../analysis/search/invariants/doubt
 import type { ModuleComparison } from '../../../harness/instances/outside-state.js';
 import type { ComparedRuns } from '../jobs/compare-modules.js';
 import type { WayPast } from '../../../analysis/diagnosis/shallow-bugs/look-past.js';
+import type { CheckTotal } from '../../../harness/verdict/check-totals.js';
 
 /** Wraps a history value, so that an explicit `null` can be distinguished from an omitted option. */
 export interface GivenValue {
@@ -358,7 +359,7 @@ export interface JobResults {
   confirm: string | null;
   counterexample: Confirmation;
   module: unknown;
-  verify: VerifyReport;
+  verify: VerifyReport & { readonly checks: readonly CheckTotal[] };
   check: FormattedHistoryCheck;
   'cap-cut': CutMeasurement;
   'cap-costs': CapCosts;

@@ -8,7 +8,7 @@ import type { ScenarioInput } from '../../../harness/schema/schema.js';
 import { abd } from '../../../protocols/abd/protocol.js';
 import { mainCheckedLines, mainUncheckedLines } from '../../../analysis/report/text/coverage-lines.js';
 import { silentTerminal } from '../../../analysis/report/text/terminal.js';
-import { checkedRunsOf } from '../../../analysis/search/fuzz/check-tally.js';
+import { checkedRunsOf } from '../../../harness/verdict/check-totals.js';
 
 const TERMINAL = silentTerminal(400);
 const REQUESTS = ['add', 'read'];

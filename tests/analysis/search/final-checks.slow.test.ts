@@ -5,9 +5,8 @@ import { protocols } from '../../../harness/built-in-protocols.js';
 import { defineScenario, type Scenario, type ScenarioInput } from '../../../harness/index.js';
 import { finalInvariantsOf } from '../../../harness/swarm/final-invariants.js';
 import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
-import { addedTotals, type CheckTotal } from '../../../analysis/search/fuzz/check-tally.js';
+import { rareFinalChecks, addedTotals, type CheckTotal } from '../../../harness/verdict/check-totals.js';
 import { fuzzSeed, type SeedOutcome } from '../../../analysis/search/fuzz/fuzz-seed.js';
-import { rareFinalChecks } from '../../../analysis/search/fuzz/skipped-final-checks.js';
 
 interface Maximum {
   durable: { value: number };

@@ -1,13 +1,12 @@
-import { judgeSeed } from '../../../analysis/search/fuzz/judge-seed.js';
-import { canCheckOnline, runPlan, type PlanOptions } from '../../../analysis/search/fuzz/run-plan.js';
-import { probesOf, runnerOf } from '../../../analysis/search/fuzz/search-seed.js';
-import type { SeenViolation } from '../../../analysis/search/strategies/strategy.js';
+import { canCheckOnline, type PlanOptions } from '../../../analysis/search/fuzz/run-plan.js';
 import type { ExecutionMode } from '../../../engine/config.js';
 import type { Scenario, ScenarioRun } from '../../../harness/index.js';
-import { judgePlan, type Attempt } from '../../../harness/judge/judge-plan.js';
+import { type Attempt } from '../../../harness/judge/judge-plan.js';
 import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
+import { withoutEarlyEnd } from '../../../analysis/search/fuzz/judge-seed.js';
+import { SeedLedger } from '../../../analysis/search/fuzz/seed-ledger.js';
 
-type SwarmRunOptions = Omit<PlanOptions, 'seed' | 'executionMode' | 'online' | 'seen'>;
+type SwarmRunOptions = Omit<PlanOptions, 'seed' | 'executionMode' | 'online'>;
 
 /**
  * Runs a scenario with the extra faults and settings that swarm testing chose for it. The plan may end a passing
@@ -23,9 +22,9 @@ export function runSwarm(
   executionMode: ExecutionMode,
   online = canCheckOnline(scenario, options.bug),
 ): ScenarioRun {
-  const seen: SeenViolation[] = [];
-  const run = (plan: SwarmPlan): ScenarioRun =>
-    runPlan(scenario, plan, { ...options, seed, executionMode, online, seen });
-  const judge = (plan: SwarmPlan): Attempt => judgePlan(plan, runnerOf(probesOf(scenario, options, seen), run));
-  return judgeSeed(judge(swarm), { seen, judge, isFinal: ({ plan }) => plan.endOnRecoveryFrom === undefined }).run;
+  const ledger = new SeedLedger(scenario, seed, { ...options, settings: {} });
+  const run = (plan: SwarmPlan): ScenarioRun => ledger.run(plan, { ...options, executionMode, online });
+  const judge = (plan: SwarmPlan): Attempt => ledger.judge(plan, run);
+  const attempt = withoutEarlyEnd(judge(swarm), judge, ({ plan }) => plan.endOnRecoveryFrom === undefined);
+  return (ledger.failureBeside(attempt) ?? attempt).run;
 }

@@ -2,15 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { checksOf } from '../../../harness/check/checks.js';
 import { notCheckedIn } from '../../../harness/check/coverage.js';
 import { runScenario, type RunOptions, type Scenario } from '../../../harness/index.js';
-import {
-  addedTotals,
-  concludedTotals,
-  whyCampaignUndecided,
-  type CheckTotal,
-} from '../../../analysis/search/fuzz/check-tally.js';
+import { addedTotals, concludedTotals, type CheckTotal } from '../../../harness/verdict/check-totals.js';
 import { fuzzSeed } from '../../../analysis/search/index.js';
 import { storeScenario, type Sent } from '../small-store.js';
 import { named } from '../../scenarios/catalogue-runs.js';
+import { idleCheckText } from '../../../host/api/test-support/expect-coverage.js';
 
 const LOST = 'a lost update would go unnoticed, because';
 const linearizable = (model: string): object => ({ consistency: 'linearizable', model });
@@ -265,12 +261,12 @@ describe('a campaign', () => {
 
   it('is undecided if no sampled run noticed a corruption, wherever its seeds begin', () => {
     const reason = `linearizable was not checked in any run: ${LOST} writes use x, but reads use y`;
-    expect(whyCampaignUndecided(totals(blind, 1, 2, 5))).toBe(reason);
-    expect(whyCampaignUndecided(totals(blind, ...Array.from({ length: 16 }, (_, i) => 1000 + i)))).toBe(reason);
+    expect(idleCheckText(totals(blind, 1, 2, 5))).toBe(reason);
+    expect(idleCheckText(totals(blind, ...Array.from({ length: 16 }, (_, i) => 1000 + i)))).toBe(reason);
   });
 
   it('only lists the check as not checked after a single sampled run', () => {
-    expect(whyCampaignUndecided(totals(blind, 1))).toBeNull();
+    expect(idleCheckText(totals(blind, 1))).toBeUndefined();
     expect(concludedTotals(totals(blind, 1))[0]).toMatchObject({ check: 'linearizable', runs: 0 });
   });
 

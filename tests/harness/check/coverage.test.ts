@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { defineProtocol, invariant, type Invariant, type Node, type Request } from '../../../engine/index.js';
-import { addedTotals, whyCampaignUndecided } from '../../../analysis/search/fuzz/check-tally.js';
+import { addedTotals } from '../../../harness/verdict/check-totals.js';
 import { fuzzSeed } from '../../../analysis/search/index.js';
 import { notCheckedIn } from '../../../harness/check/coverage.js';
 import { defineScenario, runScenario, type Scenario, type ScenarioRun } from '../../../harness/index.js';
+import { idleCheckText } from '../../../host/api/test-support/expect-coverage.js';
 
 interface Cell {
   options: { isStrict: boolean; answers: boolean };
@@ -152,10 +153,10 @@ describe('a campaign', () => {
 
   it('accepts a seed in which a check had no input if the check had input in another seed', () => {
     expect(fuzzSeed(idle, '1', { settings: {} }).verdict).toBe('ok');
-    expect(whyCampaignUndecided(totals(idle, busy))).toBeNull();
+    expect(idleCheckText(totals(idle, busy))).toBeUndefined();
     expect(totals(idle, busy)).toEqual(totals(busy, idle));
   });
   it('is undecided if a check had no input in any seed', () => {
-    expect(whyCampaignUndecided(totals(idle, idle))).toMatch(/^linearizable was not checked in any run/);
+    expect(idleCheckText(totals(idle, idle))).toMatch(/^linearizable was not checked in any run/);
   });
 });

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { scenarioNamed } from '../../../host/api/scenarios.js';
-import { shrunk } from '../../../host/api/test-support/find-failure.js';
+import { shrunk } from '../../../host/api/test-support/shrunk.js';
 import { expectHolds, expectNoFailure } from '../../../host/api/testing.js';
 import { scenario as snapshotPaxos } from '../../../bench/first-drafts/snapshot-paxos/scenario.js';
 import { readRepro, runRepro, tryRepro, writtenOut } from '../../../analysis/diagnosis/index.js';

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { areFewUndecided } from '../../../analysis/search/fuzz/check-tally.js';
 import { withSettings } from '../../../harness/index.js';
 import { loadScenario } from '../../../host/api/node.js';
 import { expectNoFailure } from '../../../host/api/testing.js';
@@ -35,6 +34,7 @@ function writeHandlers(name: string, handlers: string, fields = ''): string {
     `${name}.js`,
     `import { defineProtocol } from 'splitbrain';
 import { defineScenario } from 'splitbrain/scenarios';
+import { FEW_UNDECIDED } from '../../../harness/verdict/outcome.js';
 const invariants = [{ name: 'Natural', says: 'No count is negative.', memory: () => null,
   afterStep: (_, { durable }) => (durable.count < 0 ? 'a count is negative' : null) }];
 const protocol = defineProtocol({ name: '${name}', options: { bug: false }, durable: () => ({ count: 0 }), invariants, ${handlers} });
@@ -214,6 +214,6 @@ it('a few runs that exhaust their events leave a campaign undecided', async () =
   const campaign = async (bug: boolean) =>
     JSON.parse((await place.run(`fuzz ${file} --set options.bug=${bug} --runs 100 --json`.split(' '))).stdout);
   const { undecided, runs, verdict } = await campaign(true);
-  expect([undecided > 0 && areFewUndecided(undecided, runs), verdict]).toEqual([true, 'undecided']);
+  expect([undecided > 0 && undecided <= FEW_UNDECIDED * runs, verdict]).toEqual([true, 'undecided']);
   expect(await campaign(false)).toMatchObject({ undecided: 0, verdict: 'ok' });
 });

@@ -16,6 +16,7 @@ const CAUTIONS: Readonly<Partial<Record<StudyWarning['kind'], Caution>>> = {
   'hidden-outages': { subjects: ['service'], says: 'shorter outages are not counted' },
   'exceeds-quorum': { subjects: ['service'], says: 'the uptime exceeds the time with a quorum' },
   'skipped-loss': { subjects: ['service'], says: 'time with message loss is estimated from samples' },
+  undecided: { subjects: ['service', 'requests'], says: 'the result is undecided' },
   stopped: { subjects: ['service', 'requests'], says: 'service stopped until the end' },
 };
 

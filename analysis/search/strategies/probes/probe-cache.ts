@@ -1,13 +1,14 @@
 import { getOrInsert } from '../../../../base/maps.js';
 import type { Scenario } from '../../../../harness/search-entry.js';
-import type { SearchContext, SeenViolation } from '../strategy.js';
+import type { SearchContext } from '../strategy.js';
+import type { LedgerEntry } from '../../fuzz/seed-ledger.js';
 
 /** The part of a search's context that makes profiling runs. */
-export type ProbeContext = Pick<SearchContext, 'scenario' | 'bug' | 'seen' | 'probe'>;
+export type ProbeContext = Pick<SearchContext, 'scenario' | 'bug' | 'ledger' | 'probe'>;
 
 interface Measurement<Value> {
   readonly value: Value;
-  readonly seen: readonly SeenViolation[];
+  readonly entries: readonly LedgerEntry[];
 }
 
 /**
@@ -20,14 +21,12 @@ export class ProbeCache<Value, Context extends ProbeContext> {
   constructor(private readonly measure: (context: Context) => Value) {}
 
   get(context: Context): Value {
-    const { scenario, bug, seen } = context;
+    const { scenario, bug, ledger } = context;
     const ofScenario = getOrInsert(this.known, scenario, () => new Map<string | undefined, Measurement<Value>>());
-    const measurement = getOrInsert(ofScenario, bug, () => {
-      const earlier = seen.length;
-      const value = this.measure(context);
-      return { value, seen: seen.splice(earlier) };
-    });
-    seen.push(...measurement.seen);
+    const shared = ofScenario.get(bug);
+    if (shared !== undefined) ledger.record(...shared.entries);
+    const measurement = shared ?? ledger.entriesOf(() => this.measure(context));
+    ofScenario.set(bug, measurement);
     return measurement.value;
   }
 }

@@ -1,12 +1,12 @@
 import type { HostServices } from '../../../../engine/index.js';
-import { experimentsOf, type Experiments, type Scenario } from '../../../../harness/search-entry.js';
+import { type Attempt, experimentsOf, type Experiments, type Scenario } from '../../../../harness/search-entry.js';
 import type { Repro } from '../../../diagnosis/repro/repro.js';
-import type { Conclusion, SearchContext, Strategy } from '../strategy.js';
+import type { SearchContext, Strategy } from '../strategy.js';
 
 /** All of a check's `experiments`. The harness may not import the search, so it declares only its own part. */
 export interface ExperimentSearch extends Experiments {
   /** Makes the experiments of a seed. The check steers them, because each depends on the replies to the earlier ones. */
-  search(context: SearchContext): Conclusion;
+  search(context: SearchContext): Attempt | undefined;
   /** Lists the seeds that are most likely to show a repro's failure again after an edit. */
   relatedSeeds(repro: Repro, host: HostServices): string[];
 }

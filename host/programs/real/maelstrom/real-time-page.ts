@@ -1,8 +1,8 @@
 import { deflateRawSync } from 'node:zlib';
-import { readTrace } from '../../../../engine/index.js';
 import { embedLongRun, type LongRecord } from '../../../../analysis/report/embed/embed-run.js';
 import { pageHtml } from '../../../input/files/page-html.js';
 import { linesOf, TextPieces } from '../../../input/files/text-pieces.js';
+import { readShownTrace } from '../../../../harness/run/trace-frame.js';
 
 export const NOT_REPLAYABLE =
   'The nodes ran as child processes in real time, so this run cannot be replayed from a seed or shrunk.';
@@ -17,5 +17,5 @@ export function realTimePage({ header, events, footer }: LongRecord): Iterable<s
 
 /** @throws UsageError if the trace is damaged */
 export function pageOfRealTimeTrace(file: string): string {
-  return [...realTimePage(readTrace(linesOf(new TextPieces(file))))].join('');
+  return [...realTimePage(readShownTrace(linesOf(new TextPieces(file))))].join('');
 }

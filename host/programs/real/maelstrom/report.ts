@@ -4,6 +4,9 @@ import type { RunReport } from '../../../../analysis/report/json/reports.js';
 import type { ScenarioRun } from '../../../../harness/index.js';
 import { clientsOf } from '../../../../harness/run/run.js';
 import type { MaelstromSettings } from './options.js';
+import { withFinalOutcome } from '../../../../analysis/report/run-outcome.js';
+import { evidenceOf } from '../../../../harness/verdict/evidence.js';
+import { gapFinding } from '../../../../harness/verdict/finding.js';
 
 const STDERR_LINES_MAX = 12;
 /** The errors with which a correct store answers a request that it has carried out. */
@@ -12,10 +15,9 @@ const ANSWER = /^(precondition-failed|key-does-not-exist)\b/;
 /** Adds Maelstrom's measurements to the report of a traced run. */
 export function maelstromReport(report: RunReport, run: ScenarioRun, settings: MaelstromSettings): MaelstromReport {
   const { scenario } = run;
-  const unserved = report.verdict === 'ok' ? neverServed(run) : undefined;
+  const unserved = neverServed(run);
   return {
-    ...report,
-    ...(unserved !== undefined && { verdict: 'undecided', expected: false, undecided: `no ${unserved} succeeded` }),
+    ...withFinalOutcome(report, evidenceOf(unserved !== undefined && gapFinding('unserved-request', unserved))),
     nodes: settings.nodes.length,
     story: withLessOutput(report),
     maelstrom: {

@@ -4,11 +4,11 @@ import { runScenario, withSettings } from '../../../../harness/index.js';
 import { isLogout } from '../../../../programs/web/self/check/is-logout.js';
 import { http, inMacrotask, redis as redisService } from '../../../../host/api/runtime.js';
 import { fuzzSeed } from '../../../../analysis/search/index.js';
-import { whyCampaignUndecided } from '../../../../analysis/search/fuzz/check-tally.js';
 import { scenarioOf } from '../../programs.js';
 import { runs } from '../../../../host/api/fast-check.js';
 import { expectFixed, expectHoldsAsync } from '../../../../host/api/testing.js';
 import { checkProperty } from '../../../check-property.js';
+import { idleCheckText } from '../../../../host/api/test-support/expect-coverage.js';
 
 const CLIENT = `const call = (name) => async ({ value = 0 }, { host }) => {
   const response = await fetch(\`http://\${host}/\${name}/\${value}\`);
@@ -178,7 +178,7 @@ describe('concurrent requests', () => {
     const { verdict, checks } = await inMacrotask(() =>
       fuzzSeed(safeIf('memory++ === get("n")'), '1', { settings: {} }),
     );
-    expect([verdict, whyCampaignUndecided(checks)]).toEqual(['ok', expect.stringContaining('seen in screening')]);
+    expect([verdict, idleCheckText(checks)]).toEqual(['ok', expect.stringContaining('seen in screening')]);
   });
 
   it('are not undecided because screening leaves a cache stale', async () => {
@@ -187,7 +187,7 @@ describe('concurrent requests', () => {
     const operations = [1, 2].map((value) => ({ request: 'add', args: { value } }));
     const scenario = service(server(add), {}, { clients: { count: 2, operations } });
     const { verdict, checks } = await inMacrotask(() => fuzzSeed(scenario, '2', { settings: {} }));
-    expect([verdict, whyCampaignUndecided(checks)]).toEqual(['ok', null]);
+    expect([verdict, idleCheckText(checks)]).toEqual(['ok', undefined]);
   });
 
   it('compete for the last place below a limit', async () => {
@@ -379,8 +379,7 @@ db.exec(\`delete from orders where id < \${id}; update orders set note = 'Order 
 });
 
 describe('requests that change nothing', () => {
-  const campaignOf = (scenario) =>
-    inMacrotask(() => whyCampaignUndecided(fuzzSeed(scenario, '1', { settings: {} }).checks));
+  const campaignOf = (scenario) => inMacrotask(() => idleCheckText(fuzzSeed(scenario, '1', { settings: {} }).checks));
 
   it.each([
     ['drop their write', server('return 1;'), {}],

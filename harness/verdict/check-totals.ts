@@ -1,5 +1,6 @@
-import { isPrecondition, type CheckCoverage } from '../../../harness/search-entry.js';
-import { seedIndex } from './seed-index.js';
+import type { NotChecked } from '../../engine/index.js';
+import { COVERAGE_CODES, type CoverageCode } from '../../engine/trace/coverage-codes.js';
+import { isPrecondition, type CheckCoverage } from '../check/coverage.js';
 
 /** The coverage of one check over many runs. */
 export interface CheckTotal {
@@ -8,6 +9,8 @@ export interface CheckTotal {
   readonly runs: number;
   /** The reason why the check was skipped, taken from one of the runs that skipped it; null if it was never skipped. */
   readonly reason: string | null;
+  /** See `NotChecked.code`. */
+  readonly code?: CoverageCode | undefined;
   readonly isRequired: boolean;
   /** The runs in which the check was applied to corrupted copies. Absent if there were none. */
   readonly corrupted?: CorruptedRuns | undefined;
@@ -22,21 +25,13 @@ interface CorruptedRuns {
   readonly whyUnnoticed: string | null;
 }
 
-/** A campaign tries corruptions in its first seeds, so that a short one has some, and then in every eighth. */
-const SAMPLE = { first: 4, period: 8 };
 /** One run may show nothing by bad luck, for example if a crash comes before the first read. */
 const UNNOTICED_RUNS_MIN = 2;
 
-/** True if a campaign applies its checks to corrupted copies of this seed's run. */
-export function isSampledForCorruptions(seed: string): boolean {
-  const index = seedIndex(seed);
-  return index < SAMPLE.first || index % SAMPLE.period === 0;
-}
-
 export function totalsOfRun(coverage: readonly CheckCoverage[]): CheckTotal[] {
-  return coverage.map(({ check, reason, isRequired, noticesCorruption }) =>
+  return coverage.map(({ check, reason, code, isRequired, noticesCorruption }) =>
     noticesCorruption === undefined
-      ? { check, reason, isRequired, runs: reason === null ? 1 : 0 }
+      ? { check, reason, ...(code && { code }), isRequired, runs: reason === null ? 1 : 0 }
       : { check, reason: null, isRequired, runs: 1, corrupted: { runs: isRequired ? 1 : 0, whyUnnoticed: reason } },
   );
 }
@@ -48,29 +43,42 @@ export function totalsOfRun(coverage: readonly CheckCoverage[]): CheckTotal[] {
 export function addedTotals(one: readonly CheckTotal[], other: readonly CheckTotal[]): CheckTotal[] {
   const sum = new Map(one.map((total) => [total.check, total]));
   for (const total of other) {
-    const { runs = 0, reason = null, isRequired = false, corrupted: before } = sum.get(total.check) ?? {};
-    const corrupted =
-      before && total.corrupted ? addedCorruptions(before, total.corrupted) : (before ?? total.corrupted);
-    const skipped = addedSkips(sum.get(total.check)?.skipped, total.skipped);
-    const isFirst = total.reason === null || (reason !== null && reason < total.reason);
-    sum.set(total.check, {
-      check: total.check,
-      isRequired: isRequired || total.isRequired,
-      runs: runs + total.runs,
-      reason: isFirst ? reason : total.reason,
-      ...(corrupted && { corrupted }),
-      ...(skipped && { skipped }),
-    });
+    const known = sum.get(total.check);
+    sum.set(total.check, known === undefined ? total : addedTotal(known, total));
   }
   return [...sum.values()];
+}
+
+function addedTotal(one: CheckTotal, other: CheckTotal): CheckTotal {
+  const { check, reason, code } = hasWeightierReason(other, one) ? other : one;
+  const corrupted = addedCorruptions(one.corrupted, other.corrupted);
+  const skipped = addedSkips(one.skipped, other.skipped);
+  return {
+    check,
+    isRequired: one.isRequired || other.isRequired,
+    runs: one.runs + other.runs,
+    reason,
+    ...(code && { code }),
+    ...(corrupted && { corrupted }),
+    ...(skipped && { skipped }),
+  };
+}
+
+/** The wording decides only between reasons that have the same code. */
+function hasWeightierReason(total: CheckTotal, other: CheckTotal): boolean {
+  if (total.reason === null || other.reason === null) return total.reason !== null;
+  const rankOf = ({ code }: CheckTotal): number => (code === undefined ? Infinity : COVERAGE_CODES.indexOf(code));
+  return total.code === other.code ? total.reason < other.reason : rankOf(total) < rankOf(other);
 }
 
 function addedSkips(one: CheckTotal['skipped'], other: CheckTotal['skipped']): CheckTotal['skipped'] {
   return one && other ? { ...one, runs: one.runs + other.runs } : (one ?? other);
 }
 
-function addedCorruptions(one: CorruptedRuns, other: CorruptedRuns): CorruptedRuns {
-  const [a, b] = [one.whyUnnoticed, other.whyUnnoticed];
+function addedCorruptions(one: CheckTotal['corrupted'], other: CheckTotal['corrupted']): CheckTotal['corrupted'] {
+  if (one === undefined || other === undefined) return one ?? other;
+  const { whyUnnoticed: a } = one;
+  const { whyUnnoticed: b } = other;
   const isNoticed = a === null || b === null;
   return { runs: one.runs + other.runs, whyUnnoticed: isNoticed ? null : a < b ? a : b };
 }
@@ -97,18 +105,17 @@ export function checkedRunsOf(totals: readonly CheckTotal[]): number {
 }
 
 /**
- * Returns the reason why a campaign is undecided, or null if it is not. A single seed may leave a check with nothing to
- * examine, for example if the last fault ends too late to test progress. The campaign is undecided only if a check that
- * the scenario requires had nothing to examine in any run, or rejected no corruption in the sampled runs.
+ * Returns a check that the scenario requires, and that had nothing to examine in any run or rejected no corruption. A
+ * single seed may leave a check idle, for example if the last fault ends too late to test progress.
  */
-export function whyCampaignUndecided(totals: readonly CheckTotal[] = []): string | null {
-  const idle = concludedTotals(totals).find(({ isRequired, runs }) => isRequired && runs === 0);
-  return idle === undefined ? null : `${idle.check} was not checked in any run: ${idle.reason}`;
+export function idleRequiredCheck(totals: readonly CheckTotal[] = []): CheckTotal | undefined {
+  return concludedTotals(totals).find(({ isRequired, runs }) => isRequired && runs === 0);
 }
 
-const UNDECIDED_FRACTION_MAX = 0.05;
-
-/** True if a campaign passes despite its undecided runs. A checker's budget can run out for any correct system. */
-export function areFewUndecided(undecided: number, runs: number): boolean {
-  return undecided <= UNDECIDED_FRACTION_MAX * runs;
+/** Returns the final checks that a campaign made in fewer than half of its runs, each with a way to change that. */
+export function rareFinalChecks(totals: readonly CheckTotal[], runs: number): NotChecked[] {
+  return totals.flatMap(({ check, skipped }) => {
+    if (skipped === undefined || skipped.runs <= runs / 2) return [];
+    return { check, reason: `only ${runs - skipped.runs} of ${runs} runs reached its final check: ${skipped.advice}` };
+  });
 }

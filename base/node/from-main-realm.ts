@@ -34,12 +34,11 @@ export function bridgeToMainRealm(): Bridge | undefined {
   return bridge;
 }
 
-/** @returns undefined in the main realm, and if this version of Node cannot `require` an ES module */
+/** @returns undefined in the main realm */
 function requireInMainRealm(file: string): unknown {
   if (Object.getPrototypeOf(runInThisContext) === Function.prototype) return undefined;
   // Test runners replace `process` and `node:module`. "This context" is the one that `node:vm` itself belongs to.
   const main = runInThisContext('process') as NodeJS.Process;
-  if (Reflect.get(main.features, 'require_module') !== true) return undefined;
   // The package root is two folders above this module, both in the source tree and in the bundle.
   return main.getBuiltinModule('node:module').createRequire(fileURLToPath(import.meta.url))(`../../dist/${file}`);
 }

@@ -187,11 +187,6 @@ function known(format: string): HistoryFormat {
   });
 }
 
-/** Formats a problem as one line with its location, such as `h.jsonl:3: …`. */
-export function locateProblem(problem: HistoryProblem, read: ReadHistory, file = '<history>'): string {
-  return locateProblems([problem], read, file)[0]!;
-}
-
 /**
  * Formats the problems in a history. Problems with the same cause share one line, which gives the location of the first
  * occurrence.

@@ -168,7 +168,7 @@ export class UnknownLevelError extends UnknownLevel {
 }
 
 /** The weakest levels that forbid each anomaly. */
-const FORBIDDEN_AT: Readonly<Record<AnomalyName, readonly IsolationLevel[]>> = {
+export const FORBIDDEN_AT: Readonly<Record<AnomalyName, readonly IsolationLevel[]>> = {
   // No level allows a store to invent or duplicate values.
   'garbage-read': ['read-uncommitted'],
   'duplicate-append': ['read-uncommitted'],
@@ -201,8 +201,6 @@ const FORBIDDEN_AT: Readonly<Record<AnomalyName, readonly IsolationLevel[]>> = {
   'G-nonadjacent-realtime': ['strong-repeatable-read', 'strong-snapshot-isolation'],
   'G2-item-realtime': ['strong-repeatable-read'],
 };
-
-export const ANOMALIES = Object.freeze(Object.keys(FORBIDDEN_AT)) as readonly AnomalyName[];
 
 /** Returns the weakest levels that forbid an anomaly. */
 export function forbiddenAt(name: AnomalyName): readonly IsolationLevel[] {

@@ -6,8 +6,9 @@ const BYTES_SHOWN = 8;
 /**
  * Formats a value on one line, such as `{term: 4, log: [1, 2]}`. The output is truncated with `…` after about `limit`
  * characters.
+ * @param wordBytes formats a byte array, of which about `shown` bytes fit
  */
-export function formatPlain(value: unknown, limit = 80): string {
+export function formatPlain(value: unknown, limit = 80, wordBytes = formatBytes): string {
   const out: string[] = [];
   let left = limit;
   const put = (text: string): void => {
@@ -32,7 +33,7 @@ export function formatPlain(value: unknown, limit = 80): string {
     if (typeof item === 'string')
       put(top || /^[\w.:/-]+$/.test(item) ? shorten(item, left) : JSON.stringify(shorten(item, left)));
     else if (typeof item === 'bigint') put(`${item}n`);
-    else if (isBytes(item)) put(formatBytes(item, top ? Math.max(1, left >> 1) : BYTES_SHOWN));
+    else if (isBytes(item)) put(wordBytes(item, top ? Math.max(1, left >> 1) : BYTES_SHOWN));
     else if (typeof item !== 'object' || item === null) put(String(item));
     else if (Array.isArray(item))
       list(

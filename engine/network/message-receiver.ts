@@ -5,7 +5,7 @@ import { CHECKSUM } from './message-sender.js';
 import { STATUS } from '../nodes/nodes.js';
 import { isPacket } from '../programs/operating-system.js';
 import type { AnyRequest } from '../protocol/ports.js';
-import { REQUEST_PREFIX, type AnyHandler } from '../protocol/runtime.js';
+import { REQUEST_PREFIX } from '../protocol/runtime.js';
 import type { Plain } from '../protocol/shape.js';
 import { LOST_WHEN, type MessageIds } from '../events/recorder.js';
 import type { StepRunner } from '../nodes/step-runner.js';
@@ -86,8 +86,7 @@ export class MessageReceiver {
     const type = pending.subjectOf(entry);
     const body = pending.body[entry] as Plain;
     const { onMessage, onAnyMessage } = nodes.runtimes[to]!;
-    const handler =
-      onAnyMessage !== undefined && isPacket(body) ? onAnyMessage : (onMessage[type] ?? this.addedHandler(to, type));
+    const handler = onAnyMessage !== undefined && isPacket(body) ? onAnyMessage : onMessage[type];
     if (handler === undefined) return this.handleUnknownType(entry, to, type);
     if (cpus !== null && this.passToCpu(entry, to)) return;
     const from = pending.peerOf(entry);
@@ -96,11 +95,6 @@ export class MessageReceiver {
     if (from >= nodes.count) fates?.arrived((body as unknown as AnyRequest).ref, to, event);
     else fates?.routes.delivered(message, to, event);
     this.steps.run(to, event, handler, body, from < nodes.count ? nodes.identities[from] : this.clientName(from), type);
-  }
-
-  private addedHandler(node: Endpoint, type: InternedString): AnyHandler | undefined {
-    const { nodes, types } = this.kernel;
-    return nodes.runtimes[node]!.onAddedRequest.get(types.text(type));
   }
 
   private handleUnknownType(entry: PendingIndex, to: Endpoint, type: InternedString): void {

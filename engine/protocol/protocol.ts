@@ -142,13 +142,6 @@ interface ProtocolCore<P> {
    */
   readonly system?: SystemLayout<AnyProtocol>;
   /**
-   * The requests that a built-in protocol has gained since its first release. The names of other handlers are part of
-   * every digest, but these enter it only when they are sent, so that stored traces still replay.
-   *
-   * @internal
-   */
-  readonly addedRequests?: readonly string[];
-  /**
    * Returns the protocol of a new instance of the user's modules. If this is present, a node gets such a protocol each
    * time it starts, so variables outside its state are its own, and are lost in a crash.
    *

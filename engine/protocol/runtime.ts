@@ -18,8 +18,6 @@ export const TIMEOUT_PREFIX = 'timeout:';
 export class Runtime {
   /** Indexed by message type, including `request:NAME`. */
   readonly onMessage: (AnyHandler | undefined)[] = [];
-  /** The handlers whose names are not interned in advance; see `addedRequests` of a protocol. */
-  readonly onAddedRequest = new Map<string, AnyHandler>();
   /** Handles every packet. Only programs have such a handler, because their labels are not declared. */
   readonly onAnyMessage: AnyHandler | undefined;
   /** Indexed by timer name. */
@@ -40,13 +38,10 @@ export class Runtime {
     readonly protocol: AnyProtocol,
     types: Interner,
     timers: Interner,
-    private readonly addedRequests: readonly string[],
   ) {
     for (const [type, handler] of handlers(protocol.onMessage)) this.onMessage[types.index(type)] = handler;
-    for (const [name, handler] of handlers(protocol.onRequest)) {
-      if (addedRequests.includes(name)) this.onAddedRequest.set(REQUEST_PREFIX + name, handler);
-      else this.onMessage[types.index(REQUEST_PREFIX + name)] = handler;
-    }
+    for (const [name, handler] of handlers(protocol.onRequest))
+      this.onMessage[types.index(REQUEST_PREFIX + name)] = handler;
     for (const [name, handler] of handlers(protocol.onTimer)) this.onTimer[timers.index(name)] = handler;
     this.onAnyMessage = nodeKindOf(protocol).declaresMessages ? undefined : this.onMessage[types.index(ANY_MESSAGE)];
     this.roleTitle = `${protocol.name}'s role`;
@@ -62,7 +57,7 @@ export class Runtime {
     const { instantiate } = this.protocol;
     if (instantiate === undefined) return this;
     const own = code.call(`${this.protocol.name}'s module`, instantiate);
-    return new Runtime({ ...own, instantiate }, types, timers, this.addedRequests);
+    return new Runtime({ ...own, instantiate }, types, timers);
   }
 }
 

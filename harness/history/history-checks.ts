@@ -6,7 +6,6 @@ import { isolationCheck } from './isolation-check.js';
 import { modelCheck } from './model-check.js';
 import { workloadCheck } from './workload-check.js';
 import type { GivenState } from '../../engine/protocol/given-state.js';
-import { qualified } from '../../engine/protocol/system-layout.js';
 import { allowsUnknownStart, valuesIn } from './given-values.js';
 
 const KINDS = [modelCheck, isolationCheck, workloadCheck, functionCheck];
@@ -50,17 +49,6 @@ export function historyCheckOf({ check, givenState }: HasCheck): HistoryCheck | 
 export function checkWithReads(scenario: HasChecks): HistoryCheck | undefined {
   const checks = [scenario, ...Object.values(scenario.parts ?? {})].flatMap((owner) => historyCheckOf(owner) ?? []);
   return checks.find(({ divergence }) => divergence !== undefined) ?? historyCheckOf(scenario);
-}
-
-/** Returns the check, of the scenario or of a part, that reports this property if its replicas never agree. */
-export function divergingCheck(scenario: HasChecks, property: string): HistoryCheck | undefined {
-  const own = historyCheckOf(scenario);
-  if (own?.divergence === property) return own;
-  for (const [name, part] of Object.entries(scenario.parts ?? {})) {
-    const check = historyCheckOf(part);
-    if (check?.divergence !== undefined && qualified(name, check.divergence) === property) return check;
-  }
-  return undefined;
 }
 
 /** Finds mistakes such as an unknown model. `path` leads to the scenario or the part. */

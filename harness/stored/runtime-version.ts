@@ -2,7 +2,7 @@
  * The number of the rules by which seeds become plans, and plans become runs. Stored files carry it as a label, and it
  * selects nothing. Raise it once in each release in which a stored run could take another course.
  */
-export const RUNTIME_VERSION = 11;
+export const RUNTIME_VERSION = 12;
 
 /** The fields of a stored run that say which rules wrote it. */
 export interface StoredLabel {

@@ -10,14 +10,3 @@ export function drawAmount(machine: Machine, label: string, probability: number)
   const fraction = 1 - (1 - machine.draw(label)) / probability;
   return fraction < 0 ? null : fraction;
 }
-
-/**
- * Like `drawAmount`, for a choice that has been drawn and that must reach a threshold. With a threshold of 0.25, the
- * choice 0.625 gives the amount 0.5.
- *
- * @param width the distance from the threshold at which the amount reaches 1
- * @returns null if the choice is below the threshold
- */
-export function amountAbove(choice: number, threshold: number, width = 1 - threshold): number | null {
-  return choice < threshold ? null : (choice - threshold) / width;
-}

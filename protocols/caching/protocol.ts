@@ -130,7 +130,6 @@ export const caching = defineProtocol<Caching>({
   },
   requests: { read: keyValueRequests.read, write: keyValueRequests.write, invalidate: { key: 'string' } },
   onRequest: { read: atServer(onRead), write: atServer(onWrite), invalidate: atServer(onInvalidate) },
-  addedRequests: ['invalidate'],
   onAnyRequest: atServer(onOtherRequest),
   onMessage,
   onResult: { store: withLoopback((node, outcome, call) => onStoreOutcome(node, call, outcome)) },

@@ -59,7 +59,6 @@ export const messageQueue = defineProtocol<MessageQueue>({
   },
   requests: { send: { value: 'any' }, publish: { key: 'string', value: 'any' } },
   onRequest: { send: onSend, publish: onSend },
-  addedRequests: ['publish'],
   onMessage: {
     Poll: (node, _, from) => onPoll(node, from),
     Deliver: (node, { delivery }) => onDeliver(node, delivery),

@@ -24,7 +24,7 @@ const UPTIME_MAX: Micros = 1e12;
  * Returns true if this start has reset the monotonic clock. A simulated node runs `onStart` at the instant at which it
  * boots, so the clock then reads 0. A real process would compare the operating system's boot ID with a stored one.
  */
-export function hasRebooted(node: Pick<RebootClockNode, 'monotonic'>, { reason }: Start): boolean {
+function hasRebooted(node: Pick<RebootClockNode, 'monotonic'>, { reason }: Start): boolean {
   return reason === 'restart' && node.monotonic() === 0;
 }
 

@@ -1,7 +1,6 @@
 import { defineProtocol, ms, type MessageOfType, type MessageType, type NodeId } from '../../engine/index.js';
 import { keyValueRequests } from '../parts/key-value.js';
 import { COUNT_FROM_0, COUNT_FROM_1, NODE_NAMES, NON_NEGATIVE, POSITIVE } from '../parts/option-rules.js';
-import { hasRebooted } from '../parts/reboot-clock.js';
 import { onAntiEntropyTimer, onCompare, onExchange } from './anti-entropy.js';
 import { quorumBugs } from './bugs.js';
 import {
@@ -127,19 +126,16 @@ export const quorum = defineProtocol<Quorum>({
     ring: { tokens: [], owners: [] },
     operations: new Map(),
     suspects: new Map(),
-    startedAt: 0,
     begun: null,
     answered: null,
     touched: [],
   }),
-  onStart(node, start) {
-    const { reason, damage } = start;
-    const { durable, volatile, options } = node;
+  onStart(node, { reason, damage }) {
+    const { durable, options } = node;
     // Disk damage may have destroyed acknowledged writes. If this node kept replying, a quorum read could miss those
     // writes.
     if (damage.length > 0) return node.halt(`the disk is damaged: ${damage.map(({ field }) => field).join(', ')}`);
     durable.actor ??= reason === 'first' ? node.id : `${node.id}~${node.random.integer('name', 0, NAMES_MAX)}`;
-    volatile.startedAt = hasRebooted(node, start) ? node.wall() : node.monotonic();
     restore(node);
     if (options.handoffMs > 0) node.setTimer('handoff', ms(node.random.integer('handoff', 1, options.handoffMs)));
     if (options.antiEntropyMs > 0) {

@@ -158,8 +158,6 @@ export interface QuorumVolatile {
   operations: Map<string, QuorumOperation>;
   /** The time until which each unresponsive node is skipped, on this node's monotonic clock. */
   suspects: Map<NodeId, Micros>;
-  /** The clock reading at the node's start. No rule reads it, but it is part of the digests of stored runs. */
-  startedAt: Micros;
   begun: Begun | null;
   answered: Answered | null;
   /** The keys that were changed in the most recent step that changed the store. */

@@ -74,7 +74,6 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
     outcome: { 'txn?': 'string', 'key?': 'string' },
     newKey: {},
   },
-  addedRequests: ['newKey', 'beginNamed'],
   onRequest: {
     begin: (node, { ref, args }) => begin(node, ref, args.no ?? null),
     beginNamed: (node, { ref, args }) => begin(node, ref, args.no ?? null, args.key),

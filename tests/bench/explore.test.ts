@@ -5,8 +5,8 @@ import { hasSpin, runSpin } from '../../bench/explore/spin.js';
 import { withSettings, type Scenario, type Settings } from '../../harness/index.js';
 import { buildModel } from '../../analysis/search/explore/model/build-model.js';
 import type { SearchOptions } from '../../analysis/search/explore/search/search-types.js';
-import { searchToEnd } from '../../analysis/search/explore/search/search.js';
 import { NIGHTLY } from '../optional.js';
+import { searchToEnd } from '../analysis/search/explore/search-to-end.js';
 
 const FULL = { symmetry: false, partialOrder: false };
 

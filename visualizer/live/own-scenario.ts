@@ -16,7 +16,6 @@ import type { ProtocolFinder } from '../../harness/schema/yaml.js';
 /** The splitbrain modules that user code can import in the browser. */
 const OURS: Readonly<Record<string, unknown>> = {
   splitbrain: engine,
-  'splitbrain/engine': engine,
   'splitbrain/checkers': checkers,
   'splitbrain/scenarios': { ...harness, ...scenarios },
   'splitbrain/fuzz': { ...diagnosis, ...search },

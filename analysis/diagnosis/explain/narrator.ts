@@ -15,7 +15,6 @@ import { shorten } from '../../../engine/content/format-plain.js';
 import { APPLIED_MARK, RECENTLY_APPLIED } from '../../../engine/programs/applied-commands.js';
 import { changesBetween } from '../../../engine/trace/changes.js';
 import { printedLines } from '../../../engine/trace/console-output.js';
-import { withReadableBytes } from './bytes-in-words.js';
 import { requestInWords, resultInWords, timeoutInWords } from './call-in-words.js';
 import { mayEndCall, TracedCalls, type TracedCall } from './calls.js';
 import { allChangesInWords, changesInWords } from './changes-in-words.js';
@@ -417,7 +416,7 @@ function firstFew(effects: readonly string[], noun: string): readonly string[] {
 
 function statementsInWords({ statements = [] }: TraceEvent): readonly string[] {
   return firstFew(
-    statements.map(({ text, result, isStorage }) => `runs ${isStorage ? withReadableBytes(text) : text} → ${result}`),
+    statements.map(({ text, result }) => `runs ${text} → ${result}`),
     'statements',
   );
 }
@@ -433,7 +432,7 @@ function printedInWords(event: TraceEvent): string[] {
 
 /** The runtime's notes on a crash say what it has interrupted and lost. */
 function notesInWords({ kind, notes = [] }: TraceEvent): readonly string[] {
-  return kind === 'crash' ? notes.map(withReadableBytes) : firstFew(notes, 'notes');
+  return kind === 'crash' ? notes : firstFew(notes, 'notes');
 }
 
 /** Describes the drop of a message, with its reason unless it was random. */

@@ -1,7 +1,6 @@
-import type { FaultNote, LinkRule, Plain, TraceEvent } from '../../../engine/index.js';
+import type { FaultNote, Plain, TraceEvent } from '../../../engine/index.js';
 import { ringReach } from '../../../engine/network/partition.js';
 import { faultNoteOf } from '../../../engine/faults/fault-note.js';
-import { rangeInWords } from './range-in-words.js';
 import { exactValue } from './words.js';
 
 type Groups = readonly (readonly string[])[];
@@ -57,28 +56,15 @@ export function messageActionText({ manualKind = '', message }: FaultNote): stri
   return outcome && `${type.replace(/^(request|reply):(.*)/, '$1 “$2”')} from ${from} to ${to} ${outcome}`;
 }
 
-/** The sentences of skipped faults are part of the digest, so they are reworded for display. */
-const REWORDED = [
-  ['nobody there to strike', 'no node matches its target'],
-  ['nobody there at one of its ends', 'no node matches one of its ends'],
-  ['nobody there to part from anybody', 'it would separate no nodes'],
-  [' is left out: no majority would be left', ': it would leave no majority'],
-] as const;
-
-/**
- * Describes a fault event. The trace's own sentence lists overlapping groups and has no value for a latency, but is
- * fixed because stored traces are compared with it.
- */
+/** Describes a fault event. Its `action` adds what the trace's sentence omits, such as options and bridging nodes. */
 export function faultEventInWords(event: TraceEvent): string {
-  if (event.name === 'skipped')
-    return REWORDED.reduce((text, [recorded, shown]) => text.replace(recorded, shown), event.why ?? 'a fault');
+  const sentence = event.why ?? 'a fault';
+  if (event.name === 'skipped') return sentence;
   const note = faultNoteOf(event);
   const { action, groups, manual, nodes } = note;
   // The trace says "by hand", although the fuzzer and the explorer intervene in the same way as a person.
   if (manual !== undefined) return messageActionText(note) ?? manual;
-  const sentence = event.why ?? 'a fault';
   if (action !== undefined && 'options' in action) return sentence + optionsSuffix(action.options);
-  if (action?.do === 'link') return withLatency(sentence, action.rule);
   if (action?.do === 'partition' && 'ring' in action.shape && nodes.length > 0)
     return `partition ${ringInWords(nodes)}`;
   if (action?.do !== 'partition' || !('groups' in action.shape)) return sentence;
@@ -91,9 +77,4 @@ export function faultEventInWords(event: TraceEvent): string {
 function optionsSuffix(options: Readonly<Record<string, Plain>> = {}): string {
   const settings = Object.entries(options).map(([name, value]) => `${name} = ${exactValue(value)}`);
   return settings.length === 0 ? '' : ` with ${settings.join(', ')}`;
-}
-
-function withLatency(sentence: string, { latency }: LinkRule): string {
-  const range = latency === undefined ? undefined : rangeInWords(latency);
-  return range === undefined ? sentence : sentence.replace('other latency', `latency ${range}`);
 }

@@ -23,7 +23,7 @@ import type { RunPlan } from '../../../harness/index.js';
 import { formatDuration, formatLongDuration } from '../../../engine/time.js';
 import { ordinal } from '../repro/choice-meaning.js';
 import { groupsInWords } from './partition-in-words.js';
-import { rangeInWords } from './range-in-words.js';
+import { rangeInWords } from '../../../engine/random/range-in-words.js';
 import { argumentsInWords, inWords, valueInWords } from './words.js';
 
 /** Describes a fault in a plan: `RequestVote from n5: latency 100 ms, at 1.2 s`. */

@@ -2,7 +2,7 @@ import { isBytes } from '../../../engine/content/bytes.js';
 import { formatPlain, shorten } from '../../../engine/content/format-plain.js';
 import { hasFields } from '../../../engine/content/plain.js';
 import type { Plain } from '../../../engine/index.js';
-import { bytesInWords } from './bytes-in-words.js';
+import { bytesInWords } from '../../../engine/programs/bytes-in-words.js';
 
 const FIELDS_MAX = 5;
 const LENGTH_MAX = 80;

@@ -1,5 +1,4 @@
 import { formatSeconds } from '../../../base/format-time.js';
-import { withReadableBytes } from '../../../analysis/diagnosis/explain/bytes-in-words.js';
 import { connectionOf } from '../../../analysis/diagnosis/explain/programs/packet-in-words.js';
 import type { Plain, TraceEvent } from '../../../engine/index.js';
 import { valueAt } from '../../../engine/trace/changes.js';
@@ -90,7 +89,7 @@ export const OF_PROGRAM_STEPS: readonly Claim[] = [
   {
     pattern: /[:;] runs (.+?) → (.+?)(?:;|$)/g,
     holds: (_, { statements = [] }, sql, rows) =>
-      statements.some(({ text, result }) => [text, withReadableBytes(text)].includes(sql) && result.startsWith(rows)),
+      statements.some(({ text, result }) => text === sql && result.startsWith(rows)),
   },
   {
     pattern: /[:;] returns (.+?)(?:;|$| \(\S+ first)/g,

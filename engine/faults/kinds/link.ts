@@ -3,6 +3,8 @@ import type { Endpoint } from '../../kernel/numbers.js';
 import type { LinkRule, ScopedRule } from '../../network/links.js';
 import type { NetworkFaultKind } from '../fault-kind.js';
 import { ANY_NODE, selectorOf, type NodeSelector } from '../../selectors/node-selector.js';
+import { rangeInWords } from '../../random/range-in-words.js';
+import type { Distribution } from '../../random/distribution.js';
 
 type LinkFault = {
   readonly from?: NodeSelector;
@@ -77,7 +79,7 @@ export const link: NetworkFaultKind<LinkFault> = {
       sentence: `links ${named(from)} ${bothWays ? '↔' : '→'} ${named(to)}${which}: ${effects.join(', ')}`,
       endpoints: [...(from ?? []), ...(to ?? [])],
       resolved: definedFields({ from: from && selectorOf(from.map(nameOf)), to: to && selectorOf(to.map(nameOf)) }),
-      unmatched: (from?.length === 0 || to?.length === 0) && 'link: nobody there at one of its ends',
+      unmatched: (from?.length === 0 || to?.length === 0) && 'link: no node matches one of its ends',
       begin(_, { links, rulesChanged }) {
         for (const one of rules) links.addRule(one);
         // A new rule can also release held messages.
@@ -99,9 +101,14 @@ function effectsOf({ hold, loss, duplicate, corrupt, latency, bandwidth }: LinkR
   if (loss !== undefined) effects.push(randomEffect('loss', 'lost', loss));
   if (duplicate !== undefined) effects.push(randomEffect('duplication', 'duplicated', duplicate));
   if (corrupt !== undefined) effects.push(randomEffect('corruption', 'corrupted', corrupt));
-  if (latency !== undefined) effects.push(['other latency', 'now have a different latency']);
+  if (latency !== undefined) effects.push([latencyInWords(latency), 'now have a different latency']);
   if (bandwidth !== undefined) effects.push([`${bandwidth} B/s`, `are limited to ${bandwidth} B/s`]);
   return effects;
+}
+
+function latencyInWords(latency: Distribution): string {
+  const range = rangeInWords(latency);
+  return range === undefined ? 'other latency' : `latency ${range}`;
 }
 
 function randomEffect(noun: string, verb: string, probability: number): Effect {

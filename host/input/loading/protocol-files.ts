@@ -12,7 +12,7 @@ import { isCode } from './load.js';
 
 const BUILT_IN_FOLDERS = ['dist', 'protocols', 'scenarios'].map((folder) => join(PACKAGE_ROOT, folder, sep));
 const HANDLERS = ['onStart', 'onMessage', 'onTimer', 'onRequest', 'onAnyRequest', 'onResult', 'onDisk', 'onConnection'];
-const IMPORTS_ENGINE = /['"]splitbrain(\/engine)?['"]/;
+const IMPORTS_ENGINE = /['"]splitbrain['"]/;
 const IMPORTS_TESTS = /['"](splitbrain\/(testing|vitest)|vitest|node:test|@jest\/globals)['"]/;
 const TEST_NAME = /\.(test|spec)\.\w+$/;
 

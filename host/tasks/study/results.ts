@@ -19,7 +19,7 @@ import { partMetricText } from './part-metrics.js';
 import type { Configuration, Study } from './plan.js';
 import { outageEffectOn } from './seeds/event-effects.js';
 import { allowingForUnseen } from './seeds/few-values.js';
-import { serviceMetricsOf, type DerivedMetric, type ListedMetric } from './service-metrics.js';
+import { serviceMetricsOf, type DerivedMetric } from './service-metrics.js';
 import { meanIntervalMs, timerText, timingCounts, timingOf } from './time-until.js';
 
 /** Returns the metrics of requests, followed by the study's timers, its metrics of parts and those of time in service. */
@@ -67,16 +67,15 @@ function lastMetricsOf({ timers }: Study): readonly DerivedMetric<Measured>[] {
 }
 
 /** This metric has no value for a single run. */
-const MEAN_TIME_TO_LOSS: ListedMetric = {
+const MEAN_TIME_TO_LOSS: StudyMetric = {
   name: MTTDL,
   says: 'mean time to data loss, the time at risk divided by the number of losses, in ms',
   unit: 'ms',
   table: 'durability',
-  comesLast: true,
 };
 
 /** Returns the metrics of a whole configuration: those of the direct count, and of durability. */
-function configurationMetricsOf(study: Study, ofRuns: readonly ListedMetric[]): readonly ListedMetric[] {
+function configurationMetricsOf(study: Study, ofRuns: readonly StudyMetric[]): readonly StudyMetric[] {
   const hasWipes = ofRuns.some(({ table }) => table === 'durability');
   return [...(hasWipes ? [MEAN_TIME_TO_LOSS] : []), ...countMetricsOf(study)];
 }
@@ -89,10 +88,6 @@ export function metricsOf(study: Study, measured: readonly Measured[] = []): rea
     says: metric.says,
     ...definedFields(metric, ['unit', 'table', 'slice']),
   }));
-}
-
-function inColumnOrder<Column extends ListedMetric>(metrics: readonly Column[]): Column[] {
-  return metrics.toSorted((a, b) => Number(a.comesLast ?? false) - Number(b.comesLast ?? false));
 }
 
 /** The results of one scenario configuration, aggregated over all seeds. */
@@ -205,7 +200,7 @@ function combinedEstimates(replay: Replay | undefined, runs: readonly Measured[]
 }
 
 function configurationSample(
-  metric: ListedMetric | CountMetric,
+  metric: StudyMetric | CountMetric,
   replay: Replay | undefined,
   runs: readonly Measured[],
   combined: EstimatesByName,
@@ -275,7 +270,7 @@ export function* tableCsv(
   ]);
   const partNames = partMetricNames(study);
   const ofRuns = serviceMetricsOf(study, measured);
-  const serviceMetrics = inColumnOrder([...ofRuns, ...configurationMetricsOf(study, ofRuns)]);
+  const serviceMetrics = [...ofRuns, ...configurationMetricsOf(study, ofRuns)];
   const serviceNames = [...serviceMetrics, ...lastMetricsOf(study)].map(({ name }) => name);
   const hasFailures = summed.some(({ failed }) => failed > 0);
   const hasUnobserved = summed.some(({ unobserved }) => unobserved !== undefined);
@@ -317,7 +312,7 @@ export function* runsCsv(study: Study, runs: readonly (Measured | FailedRun)[]):
   const settings = settingNames(study);
   const timerColumns = study.timers.flatMap(({ name }) => [name, ...TIMING_COUNTS.map((count) => `${name} ${count}`)]);
   const measured = runs.filter((run) => 'verdict' in run);
-  const serviceMetrics = inColumnOrder(serviceMetricsOf(study, measured));
+  const serviceMetrics = serviceMetricsOf(study, measured);
   const ofPlacement = placementColumns(study, measured);
   const last = lastMetricsOf(study);
   const serviceColumns = [...serviceMetrics, ...ofPlacement, ...last].map(({ name }) => name);

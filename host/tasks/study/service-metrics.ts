@@ -8,13 +8,8 @@ import type { Measurements, Slice } from './measured.js';
 import { METRICS } from './metrics.js';
 import type { Study } from './plan.js';
 
-export interface ListedMetric extends StudyMetric {
-  /** Scripts may read the CSV files by position, so a metric that earlier releases lacked comes after all others. */
-  readonly comesLast?: true;
-}
-
 /** A metric with the function that computes it for one run. */
-export interface DerivedMetric<Source> extends ListedMetric {
+export interface DerivedMetric<Source> extends StudyMetric {
   readonly of: (source: Source) => number | null;
   /** Set if each value is 0 or 100. The mean then gets Wilson's interval, which has a width even if all values agree. */
   readonly isProportion?: true;
@@ -159,7 +154,6 @@ function sliceMetrics(runs: readonly Measurements[]): ServiceMetric[] {
         says,
         unit,
         slice: { metric, by, label },
-        ...((by === 'leader' || metric === 'outages') && { comesLast: true }),
         of: (run) => run.slices?.find((slice) => slice.label === label)?.values[metric] ?? null,
       })),
   );

@@ -42,7 +42,6 @@ import { scenarioOfScript } from '../../input/files/script-file.js';
 import { linesOf, TextPieces } from '../../input/files/text-pieces.js';
 import { optionsToShow } from '../../../harness/check/scenario-run.js';
 import { isScript, storedPath } from '../../input/files/files.js';
-import { finalReadsOf } from '../../../harness/description/final-reads.js';
 import type { ExecutionMode } from '../../../engine/config.js';
 import { differenceFrom, environmentNote } from './replay-difference.js';
 import { unusedChoiceNotes } from '../../../harness/run/notes.js';
@@ -131,7 +130,6 @@ async function replayTrace(
     ...optionsToShow(footer.violations[0]?.property),
     host,
     ...(header.bug === undefined ? {} : { bug: header.bug }),
-    ...recordedLength(trace, scenario),
     ...addedBy((header.added ?? {}) as Added),
     ...(footer.ending === 'stopped' ? { online: true } : {}),
   };
@@ -189,12 +187,6 @@ function refuseRealTime({ header }: TraceFrame, file: string): void {
     const message = `cannot replay ${nameOf(file)}: its nodes ran as child processes in real time, not from a seed`;
     throw new UsageError('real-time', message, `to view the recording, use: ${fileLines(file).look}`);
   }
-}
-
-/** A later release may shorten a scenario of the catalogue. Its stored traces still last as long as they did. */
-function recordedLength({ header, footer }: TraceFrame, scenario: Scenario): Added {
-  const isWhole = header.file === undefined && footer.ending === 'finished' && finalReadsOf(scenario) === undefined;
-  return isWhole && footer.virtualTimeUs > scenario.until ? { until: footer.virtualTimeUs } : {};
 }
 
 /**

@@ -10,6 +10,7 @@ import type { SimulatedProcess } from '../process/simulated-process.js';
 import type { ProgramStorage } from '../program-hooks.js';
 import { Journal } from './journal.js';
 import { serialize } from './serialize.js';
+import { bytesInWords } from '../../../engine/programs/bytes-in-words.js';
 
 const SHOWN_LENGTH_MAX = 110;
 
@@ -161,5 +162,5 @@ class Store {
 }
 
 function textOf([method, ...args]: Change): string {
-  return `storage.${method}(${args.map((value) => formatPlain(value, SHOWN_LENGTH_MAX)).join(', ')})`;
+  return `storage.${method}(${args.map((value) => formatPlain(value, SHOWN_LENGTH_MAX, bytesInWords)).join(', ')})`;
 }

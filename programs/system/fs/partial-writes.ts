@@ -1,5 +1,5 @@
 import type { Machine } from '../../../engine/programs/operating-system.js';
-import { amountAbove, drawAmount } from '../draw-amount.js';
+import { drawAmount } from '../draw-amount.js';
 import { PAGE_BYTES } from './regular-file.js';
 
 // Linux copies a write into its cache one page at a time, and checks for space and for SIGKILL before each page. The
@@ -29,7 +29,7 @@ export function drawLengthOnFullDisk(machine: Machine, start: number, length: nu
     );
     return 0;
   }
-  const fraction = amountAbove(machine.draw('fs.short-write'), 1 - SHORT_WRITE, SHORT_WRITE);
+  const fraction = drawAmount(machine, 'fs.short-write', SHORT_WRITE);
   if (fraction === null) return 0;
   return crossesPage(start, length) ? lengthToBoundary(start, length, fraction) : Math.floor(fraction * length);
 }

@@ -1,5 +1,4 @@
 import type { Machine } from '../../../engine/programs/operating-system.js';
-import { amountAbove } from '../draw-amount.js';
 import type { FileTree } from './file-tree.js';
 import { SECTOR_BYTES, type FileChange, type RegularFile } from './regular-file.js';
 import type { Host } from '../host.js';
@@ -65,8 +64,8 @@ function fromWholeContent(lost: readonly FileChange[]): FileChange[] {
 
 function lostSuffix<Change>(changes: Change[], draw: () => number): Change[] {
   if (changes.length === 0) return changes;
-  const fraction = amountAbove(draw(), NONE_LOST, 1 - NONE_LOST - ALL_LOST);
-  if (fraction === null) return [];
+  const fraction = (draw() - NONE_LOST) / (1 - NONE_LOST - ALL_LOST);
+  if (fraction < 0) return [];
   return changes.slice(-1 - Math.floor(fraction * changes.length));
 }
 

@@ -10,7 +10,6 @@ import { filesOf, isInside, listPackages, moduleFileOf, trimmedFolder, type GoPa
 import { addEnvironmentEdits, ENVIRONMENT_RECIPE } from './environment-overlay.js';
 import { addHostEdits, HOST_RECIPE } from './host-overlay.js';
 import { addLeanEdits, LEAN_RECIPE } from './lean-overlay.js';
-import { unusedHookFiles } from './library/unused-hook-files.js';
 import { SELECTION_RECIPE, LINUX, LinuxSelection, WASI, type Selected } from './linux/linux-selection.js';
 import { addLinuxSyscall, addQueryCalls, QUERY_RECIPE, SYSCALL_RECIPE } from './linux/syscall-package.js';
 import type { FileChanges } from './mirror-folder.js';
@@ -299,11 +298,7 @@ function compileModule(
     if (!project.isTest || addTestingHooks(source, standard)) return standard;
     throw buildError(path, `the package testing of ${settings.GOVERSION} is not as expected`, KNOWN_VERSIONS);
   }, source);
-  const files = new Map([
-    ...project.suppliedFiles(goRoot),
-    ...edited,
-    ...unusedHookFiles(packages).map((file) => [file, null] as const),
-  ]);
+  const files = new Map([...project.suppliedFiles(goRoot), ...edited]);
   const scratch = mkdtempSync(join(folder, 'sources-'));
   const [tool, ...overlay] = withFiles({ ...go, env: { ...go.env, ...WASI }, hintFor }, files, settings, scratch);
   project.compile(folder, tool, ...overlay, ...flags);

@@ -48,20 +48,6 @@ it('describes a hub in the same way in a plan and in a trace', () => {
   expect(faultEventInWords(withFaultAction({ ...event, why: 'partition {n1 n2} | {n1 n3} | {n1 n4}' }))).toBe(text);
 });
 
-it('gives the latency of a link, unless an old trace has not recorded it', () => {
-  const event: TraceEvent = {
-    id: 1,
-    time: 0,
-    kind: 'fault',
-    node: null,
-    cause: 0,
-    why: 'links all → all: other latency',
-  };
-  const action = { do: 'link', rule: { latency: { constant: 200_000 } } };
-  expect(faultEventInWords({ ...event, body: { action } })).toBe('links all → all: latency 200 ms');
-  expect(faultEventInWords({ ...event, body: {} })).toBe(event.why);
-});
-
 it('tells long byte arrays apart without printing them', () => {
   const texts = [0, 1].map((last) => valueInWords(new Uint8Array(200).fill(last, 199)));
   for (const text of texts) expect(text).toMatch(/^<200 bytes #\w{4}>$/);

@@ -8,7 +8,7 @@ import {
   readHistory,
   register,
 } from '../../../checkers/index.js';
-import { locateProblem } from '../../../checkers/formats/read-history.js';
+import { locateProblems } from '../../../checkers/formats/read-history.js';
 import type { HistoryEvent } from '../../../engine/history.js';
 import { randomHistory } from '../random-history.js';
 
@@ -73,7 +73,7 @@ describe('a malformed history is rejected', () => {
     const read = readHistory(text);
     const problem = problemsOf(read.history)[0];
     if (problem === undefined) throw new Error('no problem found');
-    expect(locateProblem(problem, read, 'h.jsonl')).toBe(
+    expect(locateProblems([problem], read, 'h.jsonl')[0]).toBe(
       'h.jsonl:3: process 0 invokes read while its read from event 0 is still pending; expected an ok, fail or info for the pending operation first',
     );
     expect(() => linearizable(read.history, register)).toThrow(HistoryError);

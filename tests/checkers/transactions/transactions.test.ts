@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { HistoryEvent } from '../../../engine/index.js';
 import { evidenceData, formatTransactions, transactions, type Anomaly } from '../../../checkers/index.js';
 import { evidenceSvg } from '../../../analysis/report/html/evidence-svg.js';
-import { ANOMALIES } from '../../../checkers/transactions/levels.js';
+import { FORBIDDEN_AT } from '../../../checkers/transactions/levels.js';
 import { PLANTED } from './planted-transactions.js';
 import { together, inTurn, names, a, w, r } from './transactions-history.js';
 
@@ -46,7 +46,7 @@ describe('each planted anomaly is named, described and drawn', () => {
     const result = transactions(history, { consistency: 'causal' });
     for (const anomaly of result.anomalies) expectShown(history, anomaly, formatTransactions(result));
     const shown = new Set([...PLANTED.flatMap(([, , found]) => found), ...result.anomalies.map(({ name }) => name)]);
-    expect(ANOMALIES.filter((name) => !shown.has(name))).toEqual([]);
+    expect(Object.keys(FORBIDDEN_AT).filter((name) => !shown.has(name))).toEqual([]);
   });
 });
 

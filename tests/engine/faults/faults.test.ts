@@ -121,7 +121,7 @@ describe('triggers', () => {
       '12 begin crash n3',
     ]);
     // A timed fault has no triggering event, and so no subject.
-    expect(faultEvents([crash('subject' as never)])).toEqual(['15 skipped crash: nobody there to strike']);
+    expect(faultEvents([crash('subject' as never)])).toEqual(['15 skipped crash: no node matches its target']);
   });
 
   it('are injected after the triggering step has sent its messages', () => {
@@ -159,7 +159,7 @@ describe('target', () => {
   it('random and role selectors match only running nodes', () => {
     const down = crash(['n1', 'n2', 'n3'] as never, { at: ms(5) });
     expect(target({ random: 2 }, [down])).toEqual(['15 begin crash n4 n5']);
-    expect(target('leader', [down])).toEqual(['15 skipped crash: nobody there to strike']);
+    expect(target('leader', [down])).toEqual(['15 skipped crash: no node matches its target']);
   });
 
   it('rejects unknown names', () => {

@@ -67,7 +67,7 @@ describe('a survivable plan', () => {
   it('skips faults that would leave no majority, and records them as skipped', () => {
     expect(faultEvents([crash('n1', 10), crash(['n2', 'n3', 'n4'], 20)])).toEqual([
       'begin crash n1',
-      'skipped crash n2 n3 n4 is left out: no majority would be left',
+      'skipped crash n2 n3 n4: it would leave no majority',
       'begin crash n2',
     ]);
   });

@@ -188,8 +188,8 @@ describe('partitions in the trace', () => {
       faults: [cut({ isolate: 'leader' }), { do: 'crash', target: 'leader', at: 5 }],
     });
     expect(eventsOf(result, 'fault').map(({ name, why }) => [name, why])).toEqual([
-      ['skipped', 'crash: nobody there to strike'],
-      ['skipped', 'partition: nobody there to part from anybody'],
+      ['skipped', 'crash: no node matches its target'],
+      ['skipped', 'partition: it would separate no nodes'],
     ]);
   });
 });

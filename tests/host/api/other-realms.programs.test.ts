@@ -72,15 +72,9 @@ it.skipIf(lacksPackages)('works in Jest with CommonJS', { timeout: PATIENCE_MS }
 it.skipIf(lacksPackages)('works in Jest with ES modules', { timeout: PATIENCE_MS }, () => {
   place.write(
     'imported.test.mjs',
-    `${IMPORTS} import cases from './cases.cjs'; const mocks = import.meta.jest; ${ES_CASES}
-    import { runInThisContext } from 'node:vm';
-    test('programs are refused if Node cannot load the runtime in the main realm', async () => {
-      mocks.spyOn(runInThisContext('process.features'), 'require_module', 'get').mockReturnValue(false);
-      const scenario = await node.loadScenario('lease.yaml');
-      await expect(testing.expectNoFailure(scenario)).rejects.toThrow('real Date, Math.random, fetch');
-    });`,
+    `${IMPORTS} import cases from './cases.cjs'; const mocks = import.meta.jest; ${ES_CASES}`,
   );
-  expect(outputOf('--experimental-vm-modules', ...JEST, 'imported')).toContain('12 passed');
+  expect(outputOf('--experimental-vm-modules', ...JEST, 'imported')).toContain('11 passed');
 });
 
 it.each(['vmThreads', 'vmForks'])("works in vitest's %s", { timeout: PATIENCE_MS }, (pool) => {

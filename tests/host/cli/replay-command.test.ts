@@ -86,7 +86,7 @@ describe('the HTML page of a replayed file', () => {
   });
 });
 
-it('replays a trace from before its scenario was shortened', async () => {
+it('opens a trace from before its scenario was shortened, and calls it undecided', async () => {
   const stored = gunzipSync(readFileSync(new URL('../../golden/longer-intro.jsonl.gz', import.meta.url)));
-  expect(await place.run(['replay', place.write('intro.jsonl', stored.toString())])).toMatchObject({ status: 0 });
+  expect(await place.run(['replay', place.write('intro.jsonl', stored.toString())])).toMatchObject({ status: 3 });
 });

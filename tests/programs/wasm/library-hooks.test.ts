@@ -4,19 +4,13 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import type { ProbedLine } from '../../../base/stack-frames.js';
 import { defineScenario, runScenario, type RunOptions, type ScenarioInput } from '../../../harness/index.js';
 import { definePrograms, inMacrotask } from '../../../host/api/runtime.js';
-import { WasmBinary } from '../../../programs/wasm/binary/wasm-binary.js';
-import { goPackageFiles } from '../../../programs/wasm/go-package-files.js';
-import { buildGo } from '../../../programs/wasm/go/go-project.js';
 import { sourceLineAt } from '../../../programs/wasm/go/library/source-lines.js';
-import { unusedHookFiles } from '../../../programs/wasm/go/library/unused-hook-files.js';
-import { folderWith, printed } from '../programs.js';
+import { printed } from '../programs.js';
 import { BUILD_MS, lacksGo, lineThat } from './probes.js';
 
 const FOLDER = fileURLToPath(new URL('go-library/', import.meta.url));
 const MAIN = join(FOLDER, 'main.go');
 const VOTER = join(FOLDER, 'voter.go');
-const CONFIGURATION = 'splitbrain_configuration.go';
-const VOTES = 'splitbrain_votes.go';
 
 describe.skipIf(lacksGo)("Go's hooks for libraries", { timeout: BUILD_MS }, () => {
   const library = { base: FOLDER, programs: './', library: true, env: { PROBE: '' } };
@@ -180,38 +174,6 @@ describe.skipIf(lacksGo)("Go's hooks for libraries", { timeout: BUILD_MS }, () =
   ])('names the line of the mistake %s', (probe, message) =>
     expect(run(probe)).rejects.toThrow(`main.go:${lineThat(`makes the mistake ${probe}`, MAIN).line}: ${message}`),
   );
-
-  it('adds nothing to the module of a program that does not call them', () => {
-    const main =
-      'package main\nimport "marks/splitbrain"\nfunc main() { splitbrain.Mark("a", nil); splitbrain.Serve() }';
-    const moduleWith = (files: [string, string][]): WasmBinary => {
-      const copy = Object.fromEntries(files.map(([name, text]) => [`splitbrain/${name}`, text]));
-      return new WasmBinary(
-        buildGo(folderWith({ 'go.mod': 'module marks\ngo 1.21\n', 'main.go': main, ...copy })).bytes,
-      );
-    };
-    const before = moduleWith(goPackageFiles().filter(([name]) => name === 'splitbrain.go'));
-    const after = moduleWith(goPackageFiles());
-    // The code has the address of every variable and constant that it uses.
-    const codeOf = ({ bodies }: WasmBinary): Buffer => Buffer.concat([...bodies.values()]);
-    expect(codeOf(after).equals(codeOf(before))).toBe(true);
-  });
-});
-
-it.each([
-  ['import "splitbrain"', 'splitbrain.Voted(1, "n1")', [CONFIGURATION]],
-  ['import sim "splitbrain"', 'sim.Voted(1, "n1")', [CONFIGURATION]],
-  ['import . "splitbrain"', 'Voted(1, "n1")', [CONFIGURATION]],
-  ['import "splitbrain"', 'splitbrain.Applied(1, node.Voted)', [CONFIGURATION, VOTES]],
-  ['import sim "splitbrain"', 'sim.Applied(1, node.Voted)', [CONFIGURATION, VOTES]],
-  ['import "splitbrain"', 'splitbrain.ExposeConfiguration(read)', [VOTES]],
-  ['import sim "splitbrain"', 'print(sim.LogEntryID{})', [VOTES]],
-  ['import . "splitbrain"', 'Applied(1, raft.Configuration{})', [CONFIGURATION, VOTES]],
-])('with %s and %s, the module is built without %j', (imported, call, omitted) => {
-  const Dir = folderWith({ 'main.go': `package main\n${imported}\nfunc main() { ${call} }` });
-  const adapter = { ImportPath: 'adapter', Dir, GoFiles: ['main.go'], Imports: ['splitbrain'] };
-  const hooks = { ImportPath: 'splitbrain', GoFiles: goPackageFiles().map(([name]) => name) };
-  expect(unusedHookFiles([adapter, hooks])).toEqual(omitted);
 });
 
 it.each([

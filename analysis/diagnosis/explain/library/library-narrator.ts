@@ -2,7 +2,6 @@ import { formatSeconds } from '../../../../base/format-time.js';
 import { counted } from '../../../../checkers/values.js';
 import type { Plain, TraceEvent } from '../../../../engine/index.js';
 import { FEW_NODES } from '../../../../harness/swarm/plan-frame.js';
-import { withReadableBytes } from '../bytes-in-words.js';
 import { Narrator, type ChainLink } from '../narrator.js';
 import { abridge } from '../story/abridge.js';
 import { LINE_LENGTH } from '../story/finding-in-words.js';
@@ -117,7 +116,7 @@ function prefixesOf(effects: readonly string[]): Wordings {
 /** A call is traced both when it begins and when it is durable. */
 function storedInWords(parts: readonly TraceEvent[]): Wordings {
   const texts = new Set(parts.flatMap(({ statements = [] }) => statements.map(({ text }) => text)));
-  const calls = Array.from(texts, (text) => textWithoutBase64(withReadableBytes(text)));
+  const calls = Array.from(texts, (text) => textWithoutBase64(text));
   if (calls.length === 0) return [];
   const count = `${counted(calls.length, 'write')} to storage`;
   const all = calls.join('; ');

@@ -24,15 +24,3 @@ export function* search<Step, Violation>(
   }
   return request.value as SearchResult<Step, Violation>;
 }
-
-/** Runs `search` without pausing. */
-export function searchToEnd<Step, Violation>(
-  system: TransitionSystem<Step, Violation>,
-  options: SearchOptions = {},
-): SearchResult<Step, Violation> {
-  const slices = search(system, options);
-  for (;;) {
-    const slice = slices.next();
-    if (slice.done === true) return slice.value;
-  }
-}

@@ -10,11 +10,12 @@ import {
 import { estimateOf, exactly, mapEstimate } from '../estimator/intervals.js';
 import { inMs, percentageLeft } from '../estimator/uptime-estimates.js';
 import type { Study } from '../plan.js';
-import { wipesDisks, type ListedMetric } from '../service-metrics.js';
+import { wipesDisks } from '../service-metrics.js';
 import type { DirectCount } from './replay.js';
 import { replacementOf } from './trace-plan.js';
+import type { StudyMetric } from '../../../../analysis/report/json/study-report.js';
 
-export interface CountMetric extends ListedMetric {
+export interface CountMetric extends StudyMetric {
   readonly estimate: (count: DirectCount) => Estimate | null;
   /** Returns the number of placements that have a value. Default: all. */
   readonly valuesIn?: (count: DirectCount) => number;
@@ -73,7 +74,6 @@ const DURABILITY: readonly CountMetric[] = [
     name: `counted ${MTTDL}`,
     says: 'mean time until every copy is lost, which no protocol can exceed, in ms',
     unit: 'ms',
-    comesLast: true,
     estimate: (count) => {
       const time = meanTimeToLossOf(countedLossTimes(count), count.until);
       return time && allowingForUnobserved(time, count);

@@ -1,6 +1,6 @@
 import type { Machine } from '../../../../engine/programs/operating-system.js';
 import type { Micros } from '../../../../engine/time.js';
-import { amountAbove } from '../../../system/draw-amount.js';
+import { drawAmount } from '../../../system/draw-amount.js';
 import type { Backend } from './backend.js';
 import { activityReader, blockersOf, cycleThrough, lockWaits, refusalOfWait, type Activity } from './locks.js';
 import { GATE_EVENT } from './real/commit-gate.js';
@@ -183,7 +183,7 @@ export class Lockstep {
 
   private commitTime({ conversation }: Backend): Micros {
     const { instantFraction, max } = COMMIT_TIME;
-    const slowness = amountAbove(this.machine.draw('postgres.commit'), instantFraction) ?? 0;
+    const slowness = drawAmount(this.machine, 'postgres.commit', 1 - instantFraction) ?? 0;
     const syncTime = conversation.settings.current.synchronous_commit === 'off' ? null : this.machine.syncTime();
     return Math.ceil(slowness * slowness * max) + (syncTime ?? 0);
   }

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { Scenario } from '../../../../harness/index.js';
 import { scenarioNamed } from '../../../../scenarios/index.js';
 import { buildModel } from '../../../../analysis/search/explore/model/build-model.js';
-import { searchToEnd } from '../../../../analysis/search/explore/search/search.js';
+import { searchToEnd } from './search-to-end.js';
 
 it.each([
   ['raft/intro', undefined, { requests: 0, faults: 0, timeouts: 1 }, 'ok'],

@@ -5,11 +5,11 @@ import { scenarioNamed } from '../../../../scenarios/index.js';
 import { confirm, startingRepro } from '../../../../analysis/search/explore/confirm/confirm.js';
 import type { Bounds } from '../../../../analysis/search/explore/model/limits/bounds.js';
 import { buildModel } from '../../../../analysis/search/explore/model/build-model.js';
-import { searchToEnd } from '../../../../analysis/search/explore/search/search.js';
 import { readRepro, runRepro, shrink, tryRepro, writtenOut, type Repro } from '../../../../analysis/diagnosis/index.js';
 import { reproText } from '../../../../analysis/diagnosis/repro/repro-text.js';
 import { optionsOf, scenarioOf } from '../../../../analysis/diagnosis/repro/run-repro.js';
 import { openRun } from '../../../../harness/run/live-run.js';
+import { searchToEnd } from './search-to-end.js';
 
 interface Race {
   volatile: { order: string[] };

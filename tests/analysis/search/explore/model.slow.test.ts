@@ -24,7 +24,7 @@ import {
 } from '../../../../harness/index.js';
 import type { Bounds } from '../../../../analysis/search/explore/model/limits/bounds.js';
 import { buildModel, type BuildModelOptions } from '../../../../analysis/search/explore/model/build-model.js';
-import { searchToEnd } from '../../../../analysis/search/explore/search/search.js';
+import { searchToEnd } from './search-to-end.js';
 
 function scenarioOf(protocol: AnyProtocol, input: Partial<ScenarioInput> = {}): Scenario {
   return defineScenario({ protocol, name: 'test', summary: 'A test.', nodes: 3, until: '1s', ...input });

@@ -7,7 +7,7 @@ import { defineProtocol, invariant } from '../../../../engine/index.js';
 import { defineScenario, openRun, runScenario, type Scenario } from '../../../../harness/index.js';
 import { confirm, startingRepro } from '../../../../analysis/search/explore/confirm/confirm.js';
 import { buildModel } from '../../../../analysis/search/explore/model/build-model.js';
-import { searchToEnd } from '../../../../analysis/search/explore/search/search.js';
+import { searchToEnd } from './search-to-end.js';
 
 const SEEDS = 4 * Number(process.env['SOAK'] ?? 1);
 const REQUESTS_MAX = 2;

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { defineProtocol } from '../../../../engine/index.js';
 import { defineScenario, type Scenario } from '../../../../harness/index.js';
 import { buildModel } from '../../../../analysis/search/explore/model/build-model.js';
-import { searchToEnd } from '../../../../analysis/search/explore/search/search.js';
+import { searchToEnd } from './search-to-end.js';
 
 interface Greeter {
   volatile: { woke: boolean };

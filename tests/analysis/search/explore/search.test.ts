@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Counterexample, SearchOptions } from '../../../../analysis/search/explore/search/search-types.js';
-import { search, searchToEnd } from '../../../../analysis/search/explore/search/search.js';
+import { search } from '../../../../analysis/search/explore/search/search.js';
 import {
   NONE,
   VIOLATED,
@@ -10,6 +10,7 @@ import {
 } from '../../../../analysis/search/explore/transition-system.js';
 import { RandomSystem, type Design } from './random-system.js';
 import { edgesOf, isEnd, referenceSearch } from './reference-search.js';
+import { searchToEnd } from './search-to-end.js';
 
 const SOAK = Number(process.env['SOAK'] ?? 1);
 const FULL = { symmetry: false, partialOrder: false };

@@ -16,7 +16,6 @@ import { neededParts } from '../../../../analysis/diagnosis/explain/needed.js';
 import { confirm, startingRepro } from '../../../../analysis/search/explore/confirm/confirm.js';
 import type { Bounds } from '../../../../analysis/search/explore/model/limits/bounds.js';
 import { buildModel } from '../../../../analysis/search/explore/model/build-model.js';
-import { searchToEnd } from '../../../../analysis/search/explore/search/search.js';
 import {
   makeRepro,
   readRepro,
@@ -28,6 +27,7 @@ import {
 } from '../../../../analysis/diagnosis/index.js';
 import { reproText } from '../../../../analysis/diagnosis/repro/repro-text.js';
 import { optionsOf, scenarioOf } from '../../../../analysis/diagnosis/repro/run-repro.js';
+import { searchToEnd } from './search-to-end.js';
 
 interface Copy {
   volatile: { has: boolean; attempts: number; ref: RequestRef<Copy, 'put'> | null };

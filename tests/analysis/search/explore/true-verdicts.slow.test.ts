@@ -3,7 +3,7 @@ import { clone, defineProtocol, invariant, ms } from '../../../../engine/index.j
 import { defineScenario } from '../../../../harness/index.js';
 import { confirm, startingRepro } from '../../../../analysis/search/explore/confirm/confirm.js';
 import { buildModel } from '../../../../analysis/search/explore/model/build-model.js';
-import { searchToEnd } from '../../../../analysis/search/explore/search/search.js';
+import { searchToEnd } from './search-to-end.js';
 
 const never = (isWrong, memory = () => null as unknown) =>
   invariant({

@@ -5,7 +5,7 @@ import { defineProtocol, invariant, ms } from '../../../../engine/index.js';
 import { defineScenario, runScenario } from '../../../../harness/index.js';
 import { confirm, startingRepro } from '../../../../analysis/search/explore/confirm/confirm.js';
 import { buildModel } from '../../../../analysis/search/explore/model/build-model.js';
-import { searchToEnd } from '../../../../analysis/search/explore/search/search.js';
+import { searchToEnd } from './search-to-end.js';
 
 /** A node keeps the latest request. n1 is the `boss`, or n2 once its timer has fired. A request `move` is sent on to n3. */
 function probeScenario(fields: object, observe: (node: string, request) => string | void) {

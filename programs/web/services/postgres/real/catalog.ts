@@ -67,24 +67,9 @@ function sqlFunction(signature: string, result: string, volatility: 'stable' | '
   return `create function pg_catalog.${signature} returns ${result} language sql ${volatility} as $$ select ${body} $$;`;
 }
 
-/**
- * Replies contain the OIDs of tables, so each further OID that this file used would change the digests of stored traces.
- * New objects therefore take their OIDs from here, the end of the range that is reserved for `initdb`.
- */
-const SPARE_OID = 16_300;
-
-/** Creates a stable function without arguments that returns a bigint. It starts as a copy of one with that signature. */
-function spareFunction(index: number, name: string, body: string): string {
-  return `insert into pg_proc select copy.* from pg_proc p,
-    jsonb_populate_record(p, '{"oid": ${SPARE_OID + index}, "proname": "${name}"}') copy where p.proname = 'txid_current';
-  ${sqlFunction(`${name}()`, 'bigint', 'stable', body).replace('create', '$& or replace')}`;
-}
-
 /** Unlike the real settings, a custom one needs this grant for `ALTER ROLE … SET`. Version 14 has no such grants. */
 const SETTING_GRANTS = SETTING_NAMES.filter((name) => name !== 'deadlock_timeout')
-  .map(
-    (name, i) => `insert into pg_parameter_acl values (${SPARE_OID + i}, 'splitbrain.${name}', '{=s/${SUPERUSER}}');`,
-  )
+  .map((name) => `grant set on parameter splitbrain.${name} to public;`)
   .join('\n');
 
 /** The parser turns these keywords into calls that read the real clock, so statements are rewritten to call these. */
@@ -140,13 +125,14 @@ const CLOCK = "splitbrain_time(splitbrain_field('clock', 1))";
  * So the first call keeps its result in a setting that ends with the transaction, and the planner inlines the lookup.
  */
 const CACHED_FUNCTIONS = [
-  spareFunction(0, 'splitbrain_transaction_start', `${keep('now', TRANSACTION_START)}::bigint`),
-  spareFunction(
-    1,
-    'splitbrain_statement_start',
+  sqlFunction('splitbrain_transaction_start()', 'bigint', 'stable', `${keep('now', TRANSACTION_START)}::bigint`),
+  sqlFunction(
+    'splitbrain_statement_start()',
+    'bigint',
+    'stable',
     `${keep('statement', STATEMENT_KEY)}; select ${keep('statement_start', 'splitbrain_session(3)')}::bigint`,
   ),
-  spareFunction(2, 'splitbrain_session_number', `${keep('session', 'splitbrain_session(1)')}::bigint`),
+  sqlFunction('splitbrain_session_number()', 'bigint', 'stable', `${keep('session', 'splitbrain_session(1)')}::bigint`),
   sqlFunction(
     'pg_backend_pid()',
     'int',

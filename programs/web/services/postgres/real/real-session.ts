@@ -17,8 +17,8 @@ export class RealSession {
   private statementStart: Micros;
   private wakes = 0;
   private statements = 0;
-  /** The file's content seeds UUIDs, so this field is left out until it is needed, which keeps those of stored repros. */
-  private committing: [] | [flag: number] = [];
+  /** 1 at the commit gate, 2 while the backend waits there for a standby, and otherwise 0. */
+  private commitState = 0;
 
   /**
    * @param number the result of `pg_backend_pid()`
@@ -59,7 +59,7 @@ export class RealSession {
 
   /** Tells `pg_stat_activity` whether the backend is at the commit gate, and whether it waits there for a standby. */
   showCommitting(isCommitting: boolean, awaitsStandby = false): void {
-    this.committing = [Number(isCommitting) + Number(awaitsStandby)];
+    this.commitState = Number(isCommitting) + Number(awaitsStandby);
     this.write();
   }
 
@@ -82,7 +82,7 @@ export class RealSession {
       this.wakes,
       this.statements,
       this.startedAt,
-      ...this.committing,
+      this.commitState,
     );
   }
 }

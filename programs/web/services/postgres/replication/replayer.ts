@@ -1,6 +1,6 @@
 import type { Micros } from '../../../../../engine/time.js';
 import type { Timeout } from '../../../../javascript/process/timers.js';
-import { amountAbove } from '../../../../system/draw-amount.js';
+import { drawAmount } from '../../../../system/draw-amount.js';
 import type { Lockstep, Scheduled } from '../lockstep.js';
 import type { RecoveryConflict } from '../real/recovery.js';
 import type { ReplicationContext } from './context.js';
@@ -41,7 +41,7 @@ export class Replayer {
     const { member, process, now } = this.context;
     const { instantFraction } = REPLAY_TIME;
     const max = member.isReadingOwnLog ? RECOVERY_TIME_MAX : REPLAY_TIME.max;
-    const slowness = amountAbove(process.host.machine.draw('postgres.replay'), instantFraction) ?? 0;
+    const slowness = drawAmount(process.host.machine, 'postgres.replay', 1 - instantFraction) ?? 0;
     const minimum = (this.minimum = member.duration('recovery_min_apply_delay'));
     const delay = Math.max(Math.ceil(slowness * slowness * slowness * max), minimum && minimum - age);
     this.receivedAt.set(position, now);

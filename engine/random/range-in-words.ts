@@ -1,5 +1,5 @@
-import type { Distribution, Micros } from '../../../engine/index.js';
-import { formatDuration } from '../../../engine/time.js';
+import { formatDuration, type Micros } from '../time.js';
+import type { Distribution } from './distribution.js';
 
 /** Describes the range of a distribution, as in `1 ms to 10 ms`. Returns undefined if it is unbounded. */
 export function rangeInWords(durations: Distribution): string | undefined {

@@ -12,6 +12,7 @@ import {
   type TraceFooter,
   type TraceHeader,
 } from './record.js';
+import { withPresentLabel } from '../random/earlier-stream.js';
 
 /**
  * Trace files are JSON Lines: the header, one line per event, the choice log in chunks, and the footer. Every line ends
@@ -255,7 +256,7 @@ function addChoices(log: ChoiceLog, piece: ChoiceLog, number: number): void {
       'expected "choices" to contain the arrays streams, which and values',
     );
   }
-  log.streams.push(...piece.streams);
+  log.streams.push(...piece.streams.map(String).map(withPresentLabel));
   log.which.push(...piece.which);
   log.values.push(...piece.values);
 }

@@ -6,6 +6,7 @@ import { jsonOr } from '../../checkers/values.js';
 import type { TraceHeader } from '../../engine/index.js';
 import { isEarlier, type StoredLabel } from './runtime-version.js';
 import { withTargetKey } from '../../engine/faults/earlier-key.js';
+import { withPresentLabel } from '../../engine/random/earlier-stream.js';
 
 /** The last planner of release 1.x, and the runtime version that belongs to it. */
 const LAST_PLANNER = { planner: 11, runtimeVersion: 10 };
@@ -64,15 +65,24 @@ export function upgradedRepro<Content extends object>(content: Content): Content
   const { settings, others, overrides, interventions } = content as UnknownRecord;
   const { runtimeVersion = 1 } = content as StoredLabel;
   const hasEarlierMeanings = isEarlier(content) && runtimeVersion < PRESENT_MEANINGS_SINCE;
-  const choice = (value: unknown): unknown => (value === 'dull' ? 'default' : value);
   const reseeded = Array.isArray(interventions) && { interventions: interventions.map(withRecoverySeed) };
   return {
     ...respelled({ ...content, ...reseeded }, hasEarlierMeanings),
     ...(isRecord(settings) && { settings: upgradedSettings(settings, hasEarlierMeanings) }),
     ...(isRecord(settings) && labelOfSettings(settings, content)),
-    ...(others !== undefined && { others: choice(others) }),
-    ...(isRecord(overrides) && { overrides: mapValues(overrides, choice) }),
+    ...(others !== undefined && { others: upgradedChoice(others) }),
+    ...(isRecord(overrides) && { overrides: upgradedOverrides(overrides) }),
   };
+}
+
+function upgradedChoice(value: unknown): unknown {
+  return value === 'dull' ? 'default' : value;
+}
+
+function upgradedOverrides(overrides: UnknownRecord): UnknownRecord {
+  return Object.fromEntries(
+    Object.entries(overrides).map(([key, value]) => [withPresentLabel(key), upgradedChoice(value)]),
+  );
 }
 
 function withRecoverySeed(action: unknown): unknown {

@@ -65,6 +65,21 @@ it('a repro loses the settings that selected a version, and its default choices 
   expect(old).toMatchObject(repro({ others: 'default', overrides: { a: 'default' } }));
 });
 
+it("a repro's faults and choices get today's names, also in a campaign", () => {
+  const crash = (key) => ({ do: 'crash', [key]: { random: 1 }, at: 0 });
+  const fields = (key, seed) => ({
+    faults: [crash(key)],
+    plan: { nodes: 3, until: 5, faults: [crash(key)] },
+    interventions: [{ do: 'reseed', seed, afterEvent: 1 }],
+    overrides: { [`fault.${key} 1#1`]: 0.5 },
+  });
+  expect(repro(fields('whom', 'peace'))).toMatchObject(fields('target', 'recovery'));
+  const campaign = (key, seed) => ({
+    tally: { failures: [{ repro: { format: 'splitbrain-repro', ...fields(key, seed) } }] },
+  });
+  expect(upgradedCampaign(campaign('whom', 'peace'))).toEqual(campaign('target', 'recovery'));
+});
+
 it('a scenario file may name the level causal-memory', () => {
   const text = `name: a\nsummary: A.\nprotocol: abd\nnodes: 3\nuntil: 1s\nclients: { count: 1, operations: [{ request: read }] }
 check: { model: kv, consistency: causal-memory }`;

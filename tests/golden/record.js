@@ -3,6 +3,7 @@
 // legacy/ come from earlier releases and must not be regenerated.
 
 import { spawnSync } from 'node:child_process';
+import { rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -19,10 +20,11 @@ const RUNS = [
 
 for (const [name, target, ...options] of RUNS) {
   const file = `tests/golden/${name}.jsonl`;
+  rmSync(root + file, { force: true });
   const command = ['bin/splitbrain.js', 'run', target, ...options, '--trace', file, '--json'];
   const { status, stdout, stderr } = spawnSync(process.execPath, command, { cwd: root, encoding: 'utf8' });
-  // Exit status 1 means a violation, which some of these traces are meant to contain.
-  if (status !== 0 && status !== 1) throw new Error(`${name}: exit status ${status}\n${stderr}`);
+  // Some of these runs are meant to have a violation (1), or end before their last fault (3).
+  if (![0, 1, 3].includes(status)) throw new Error(`${name}: exit status ${status}\n${stderr}`);
   const { digest, events, verdict } = JSON.parse(stdout);
   process.stdout.write(`${name.padEnd(20)} ${digest}   ${String(events).padStart(6)} events   ${verdict}\n`);
 }

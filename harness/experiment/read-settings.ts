@@ -8,6 +8,7 @@ import { excerpt, parseWith } from '../fields/problems.js';
 import { distribution, duration } from '../fields/schema-parts.js';
 import { setPath, type Settings } from '../schema/settings.js';
 import type { Experiment, ExperimentContext, ExperimentParameter, ParameterValue } from './experiment.js';
+import { SchemaField } from '../fields/schema-field.js';
 
 const DISTRIBUTION_HINT =
   'a distribution is a duration such as 5ms, or a mapping such as { uniform: [1ms, 10ms] }, { exponential: { mean: 5ms } } ' +
@@ -76,7 +77,8 @@ function distributionOf(name: string, value: unknown, { presets = [] }: Experime
 }
 
 function parsed<T>(name: string, schema: z.ZodType<T>, value: unknown, hint: string): T {
-  const result = parseWith(schema, value);
+  const bare = new SchemaField(schema).bareDurations(value);
+  const result = bare.length > 0 ? { problems: bare } : parseWith(schema, value);
   if ('data' in result) return result.data;
   const problems = result.problems.map(({ path, message }) => `${[name, ...path].join('.')}: ${message}`);
   throw new UsageError('bad-setting', problems.join('; '), hint);

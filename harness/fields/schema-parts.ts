@@ -9,8 +9,10 @@ import { DURATION_UNITS } from '../../engine/time.js';
 
 const expectedDuration = `expected a duration such as 150ms (units: ${DURATION_UNITS.join(', ')})`;
 
-export const signedDuration = z
-  .union([z.string(), z.int()])
+/** A number is in microseconds. `SchemaField` finds such numbers where a unit is required. */
+export const writtenDuration = z.union([z.string(), z.int()]);
+
+export const signedDuration = writtenDuration
   .transform((value, context): Micros => {
     const us = typeof value === 'number' ? value : parseDuration(value);
     if (us !== undefined) return us;
@@ -18,7 +20,7 @@ export const signedDuration = z
     return z.NEVER;
   })
   .meta({
-    description: 'A duration such as 150ms, 2s or 1.5h, or an integer number of microseconds',
+    description: 'A duration such as 150ms, 2s or 1.5h',
     examples: ['150ms', '2s'],
   });
 
@@ -26,7 +28,7 @@ export const duration = signedDuration
   .refine((us) => us >= 0, { message: 'expected a non-negative duration' })
   .meta({
     id: 'duration',
-    description: 'A duration such as 150ms, 2s or 1.5h, or an integer number of microseconds',
+    description: 'A duration such as 150ms, 2s or 1.5h',
     examples: ['150ms', '2s'],
   });
 

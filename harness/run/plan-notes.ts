@@ -5,7 +5,6 @@ import { faultModelNotes } from './fault-model-notes.js';
 import { stringResultNote, whyNoPacketMatched } from '../wording/program-notes.js';
 import type { ScenarioRun } from '../check/scenario-run.js';
 import { smallerClusterNotes } from './smaller-cluster-notes.js';
-import type { ScenarioInput } from '../schema/schema.js';
 import { setupEnd } from '../../engine/config.js';
 import { byzantineLimits } from '../swarm/byzantine-limits.js';
 import { dueAt } from '../check/written-faults.js';
@@ -28,8 +27,7 @@ export function planNotes(run: ScenarioRun, ofFuzzer: readonly string[] = fuzzer
   if (nothing !== null) return [nothing];
   const end = formatDuration(scenario.until);
   const notes = [
-    // The times in a repro's plan have already been converted to microseconds.
-    ...(scenario.plan === undefined ? [...withoutUnit(scenario.input), ...postponed(scenario)] : []),
+    ...(scenario.plan === undefined ? postponed(scenario) : []),
     ...lateFaults([...(scenario.faults ?? []), ...(added.faults ?? [])], scenario.until),
     ...lateScript(scenario.script ?? [], scenario.until),
     ...(nodeKindOf(scenario.protocol).declaresMessages ? [] : programNotes(run)),
@@ -102,37 +100,11 @@ function lateScript(script: readonly ScriptedOperation[], until: number): string
 
 /** Returns a note if the run was too short for any request or message, which suggests a mistake in `until`. */
 function tooShortNote({ scenario, result }: ScenarioRun): string | null {
-  const { until, clients, script, input } = scenario;
+  const { until, clients, script } = scenario;
   const { delivered, dropped } = result.statistics;
   if (result.ending !== 'finished' || result.history.length > 0 || delivered + dropped > 0) return null;
   const begins = (clients?.count ?? 0) > 0 && (clients?.start ?? 0) <= Math.min(clients?.stop ?? until, until);
   const asked = begins || (script ?? []).some(({ at }) => at <= until);
   if (!asked && until >= SHORT) return null;
-  const written = input.until;
-  const meant =
-    typeof written === 'number' && written > 0
-      ? ` (a number without a unit means microseconds); did you mean ${written}${written < 1_000 ? 's' : 'ms'}?`
-      : '';
-  return `nothing happened because the run ended after ${formatDuration(until)}${meant}`;
-}
-
-/** Returns notes about times written as small numbers without a unit, which were probably meant as seconds. */
-function withoutUnit({ progress, recovery, parts = {}, clients, faults, script }: ScenarioInput): string[] {
-  const times: readonly (readonly [string, unknown])[] = [
-    ['progress', progress],
-    ['recovery.within', recovery?.within],
-    ['clients.load.series.for', clients?.load?.series?.for],
-    ...(clients?.load?.ramp ?? []).map(({ at }, i) => [`clients.load.ramp.${i}.at`, at] as const),
-    ...(clients?.load?.spikes ?? []).map((spike, i) => [`clients.load.spikes.${i}.for`, spike.for] as const),
-    ...Object.entries(parts).map(([name, { cpu }]) => [`parts.${name}.cpu.cost`, cpu?.cost] as const),
-    ...(['start', 'stop', 'timeout'] as const).map((key) => [`clients.${key}`, clients?.[key]] as const),
-    ...(faults ?? []).flatMap((fault, i) =>
-      (['at', 'after', 'for', 'every'] as const).map((key) => [`faults.${i}.${key}`, fault[key]] as const),
-    ),
-    ...(script ?? []).map(({ at }, i) => [`script.${i}.at`, at] as const),
-  ];
-  return times
-    .filter(([, time]) => typeof time === 'number' && time > 0 && time < SHORT)
-    .slice(0, SHOWN_MAX)
-    .map(([path, time]) => `${path} has no unit, so it means ${String(time)} us; did you mean ${String(time)}s?`);
+  return `nothing happened because the run ended after ${formatDuration(until)}`;
 }

@@ -7,6 +7,8 @@ import { reproOriginSchema } from './repro-origin-schema.js';
 import { network } from './network-schema.js';
 import { disk, planSchema, type PlanSize, type ScenarioInput } from './schema.js';
 import { DEFAULT } from '../../engine/random/choice-override.js';
+import { settingsWithUnits } from './duration-units.js';
+import { SchemaField } from '../fields/schema-field.js';
 
 /** The value of `format` in a repro file. */
 export const REPRO_FORMAT = 'splitbrain-repro';
@@ -33,7 +35,11 @@ export const reproSchema = z.strictObject({
     .describe(
       'The number of the rules that wrote the repro. It does not affect the run, but a repro of earlier rules cannot confirm a fix',
     ),
-  settings: z.record(name, z.string()).optional().describe('Scenario settings, as given with --set'),
+  settings: z
+    .record(name, z.string())
+    .transform(settingsWithUnits)
+    .optional()
+    .describe('Scenario settings, as given with --set'),
   plan: planSchema
     .refine(({ nodes, parts }) => (nodes ?? parts) !== undefined, 'expected "nodes", or "parts" for a composed system')
     .optional()
@@ -93,6 +99,8 @@ export const reproSchema = z.strictObject({
     ),
   origin: reproOriginSchema.optional(),
 });
+
+export const reproFields = new SchemaField(reproSchema);
 
 /** A repro in the form that users write, in which times may have units. */
 export type ReproInput = Omit<Input, 'plan'> & {

@@ -1,4 +1,10 @@
-import { ignoredSelectorsText, upgradedScenario, versionSelectorsIn } from '../stored/readers.js';
+import {
+  ignoredSelectorsText,
+  mayHaveMicroseconds,
+  microsecondsText,
+  upgradedScenario,
+  versionSelectorsIn,
+} from '../stored/readers.js';
 import { isRecord, type UnknownRecord } from '../../base/objects.js';
 import { UsageError, type AnyProtocol } from '../../engine/index.js';
 import { SERIES_PATH } from './load-problems.js';
@@ -16,6 +22,7 @@ import {
 } from './scenario.js';
 import type { ScenarioInput } from './schema.js';
 import type { CodeFiles } from '../history/check-files.js';
+import { scenarioFields } from './duration-units.js';
 
 /** Thrown when a scenario file is invalid. `places` lists each error with its line and column, starting at 1. */
 export class ScenarioFileError extends UsageError {
@@ -52,7 +59,7 @@ export type ProtocolFinder = ((name: string) => AnyProtocol) & { readonly codeFi
 export interface ProtocolSources {
   readonly protocolNamed?: ProtocolFinder;
   readonly programSource?: ProgramSource;
-  /** Receives a warning if the file has fields that no longer have an effect. */
+  /** Receives a warning if the file has fields that no longer have an effect, or an earlier spelling. */
   readonly warn?: (text: string) => void;
   readonly readSeries?: (file: string, column: string | undefined) => readonly (readonly [number, number])[];
 }
@@ -72,6 +79,16 @@ export function readYamlWith(text: string, file: string, sources: ProtocolSource
   const selectors = versionSelectorsIn(written);
   if (selectors.length > 0) sources.warn?.(ignoredSelectorsText(file, selectors));
   const content = upgradedScenario(written);
+  const bare = scenarioFields.bareDurations(content);
+  const refused = bare.filter(({ path }) => !mayHaveMicroseconds(text, content, path[0]));
+  if (refused.length > 0) throw located(refused);
+  if (bare.length > 0)
+    sources.warn?.(
+      microsecondsText(
+        file,
+        bare.map(({ path }) => path.join('.')),
+      ),
+    );
   try {
     inlineSeries(content, file, sources);
     if ('parts' in content) {

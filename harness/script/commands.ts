@@ -13,6 +13,7 @@ import { readShow } from './show.js';
 import type { Selection, StillRun } from './scripted-run.js';
 import { startsTwins } from '../../engine/layout/twin-names.js';
 import { isPlainRecord } from '../../engine/operations/operation-value.js';
+import { SchemaField } from '../fields/schema-field.js';
 
 /** Executes one line of a script. */
 export type Command = (run: StillRun) => Result;
@@ -63,7 +64,9 @@ const READERS: Readonly<Record<ActionName, (line: ActionLine) => Command>> = {
   cut: (line) => injecting({ do: 'partition', ...readCut(line) }),
   heal: (line) => injecting(line.isAtEnd ? { do: 'heal' } : { do: 'heal', name: readCut(line).name }),
   fault(line) {
-    const parsed = parseWith(fault, line.rest() ?? {});
+    const written = line.rest() ?? {};
+    const bare = new SchemaField(fault).bareDurations(written);
+    const parsed = bare.length > 0 ? { problems: bare } : parseWith(fault, written);
     if ('problems' in parsed)
       throw line.before(parsed.problems.map(({ path, message }) => `${path.join('.')}: ${message}`).join('; '));
     line.cast.hasTwins ||= startsTwins([parsed.data]);

@@ -43,6 +43,22 @@ export function upgradedScenario(content: UnknownRecord): UnknownRecord {
   return respelled(withoutSelectors, hasEarlierMeanings);
 }
 
+/** The first lines of the scenario that `grade` writes for a program. */
+const WRITTEN_BY_GRADE = /^name: ".*"\nsummary: ".*"\nprograms: ".*"\nclient: "\.\/client\.mjs"\n/;
+
+/**
+ * True if an earlier release may have written a duration without a unit in this field of a scenario file. `import`,
+ * `study` and `grade` copied such numbers from their inputs. The faults that the first two added had units.
+ */
+export function mayHaveMicroseconds(text: string, { name, importedFrom }: UnknownRecord, field: unknown): boolean {
+  const replaysFailures = name === 'imported' || importedFrom !== undefined || String(name).startsWith('trace/');
+  return replaysFailures ? field !== 'faults' : WRITTEN_BY_GRADE.test(text);
+}
+
+export function microsecondsText(file: string, paths: readonly string[]): string {
+  return `${file}: reading ${paths.join(', ')} as microseconds, which earlier releases wrote; add a unit such as us or ms`;
+}
+
 /** Converts the faults of a scenario. A scenario in TypeScript has no other reader. */
 export function upgradedFaults<Input>(input: Input): Input {
   if (!isRecord(input) || !Array.isArray(input['faults'])) return input;

@@ -7,6 +7,7 @@ import { changesOf, startOf } from './plan-changes.js';
 import { TimeScale } from './time-scale.js';
 import { violationInStep } from '../verdict/unrepeated.js';
 import { hasWorkload } from '../../engine/operations/has-workload.js';
+import { settingsWithUnits } from '../schema/duration-units.js';
 
 /** A scenario whose steady periods have been cut out, for one seed. */
 export interface ShortenedScenario {
@@ -44,12 +45,12 @@ export function skipSteady(scenario: Scenario, options: SkipOptions): ShortenedS
     const at = shortTime(start);
     return { ...input, at, ...(fault.for !== undefined && { for: shortTime(start + fault.for) - at }) };
   });
-  const settings = {
+  const settings = settingsWithUnits({
     faults: JSON.stringify(shortFaults),
     until: String(shortTime(until)),
     ...(clients?.stop !== undefined && { 'clients.stop': String(shortTime(clients.stop)) }),
     'budget.events': String(budget?.events ?? Number.MAX_SAFE_INTEGER),
-  };
+  });
   const { samples, limits, simulation } = pilot;
   const pilotEnd = { time: simulation.now, digest: simulation.digest };
   return {

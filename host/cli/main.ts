@@ -17,6 +17,7 @@ import {
   asAddressSpaceError,
 } from '../../base/node/address-space.js';
 import { VERSION } from '../../harness/version.js';
+import { checkSettings } from './check-settings.js';
 import { addCommands } from './commands/index.js';
 import type { CommandContext } from './context.js';
 import { exitWithThreads } from './exit-with-threads.js';
@@ -132,6 +133,7 @@ export async function makeProgram(
     .version(VERSION, '-V, --version')
     .configureHelp({ showGlobalOptions: false, helpWidth: Math.min(terminal.columns, 110) })
     .showSuggestionAfterError()
+    .hook('preAction', (_, command) => checkSettings(command))
     .exitOverride()
     .configureOutput({
       writeOut: (text) => terminal.out(text.trimEnd()),

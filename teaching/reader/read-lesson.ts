@@ -2,7 +2,7 @@ import { upgradedStep } from '../../harness/stored/readers.js';
 import type { Token, Tokens } from 'marked';
 import { UsageError } from '../../engine/index.js';
 import { LocatedDocument } from '../../harness/schema/located-document.js';
-import { parseWith } from '../../harness/fields/problems.js';
+import { parseWith, type Problem } from '../../harness/fields/problems.js';
 import { REPRO_FORMAT, REPRO_VERSION } from '../../harness/schema/repro-schema.js';
 import { shuffledAnswers } from './answer-order.js';
 import type { TaskCheck, Lesson, Question, Solution, LessonStep, Task } from './lesson.js';
@@ -10,6 +10,7 @@ import { stepSchema, type StepInput } from './schema.js';
 import { inlineRichText, richTextOf, type TextNode } from './rich-text.js';
 import { MarkdownLexer } from './markdown-lexer.js';
 import type { Repro } from '../../analysis/diagnosis/index.js';
+import { bareSetting } from '../../harness/schema/duration-units.js';
 
 /** A second-level heading and the content under it. */
 interface Section {
@@ -102,12 +103,19 @@ function readBlock(block: Section['block'], fail: (line: number, column: number,
   for (const { line, column, message } of [...document.errors, ...document.warnings]) fail(line, column, message);
   if (document.errors.length > 0) return {};
   const parsed = parseWith(stepSchema, upgradedStep(document.content ?? {}));
-  if ('data' in parsed) return parsed.data;
-  for (const problem of parsed.problems) {
+  const problems = 'data' in parsed ? bareSettings(parsed.data) : parsed.problems;
+  if ('data' in parsed && problems.length === 0) return parsed.data;
+  for (const problem of problems) {
     const { line, column, message } = document.located(problem);
     fail(Math.max(line, block.line), column, message);
   }
   return {};
+}
+
+function bareSettings({ set = {} }: StepInput): Problem[] {
+  return Object.entries(set).flatMap(([path, text]) =>
+    bareSetting(path, text).map(({ message }) => ({ path: ['set', path], message })),
+  );
 }
 
 function pickRun({ scenario, seed, bug, set }: StepInput): RunInput {

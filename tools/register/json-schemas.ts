@@ -6,6 +6,7 @@ import { reproSchema } from '../../harness/schema/repro-schema.js';
 import { scenarioSchema } from '../../harness/schema/schema.js';
 import { programsSchema } from '../../host/programs/programs-schema.js';
 import type { Files } from './checkout.js';
+import { writtenDuration } from '../../harness/fields/schema-parts.js';
 
 /** Returns the JSON Schemas with which editors complete and validate scenario and repro files. */
 export function jsonSchemas(): Files {
@@ -17,6 +18,17 @@ export function jsonSchemas(): Files {
     'docs/schema/scenario.schema.json': `${JSON.stringify(scenarioFileSchema(), null, 2)}\n`,
     'docs/schema/repro.schema.json': `${JSON.stringify(repro, null, 2)}\n`,
   };
+}
+
+/** In a scenario file, the only duration without a unit is 0. */
+function withUnit({
+  zodSchema,
+  jsonSchema,
+}: {
+  readonly zodSchema: unknown;
+  readonly jsonSchema: z.core.JSONSchema.BaseSchema;
+}): void {
+  if (zodSchema === writtenDuration) jsonSchema.anyOf = [{ type: 'string' }, { const: 0 }];
 }
 
 /** A YAML file cannot hold a model or a function, so a field that accepts one keeps only its other form. */
@@ -36,7 +48,10 @@ function scenarioFileSchema(): object {
   } = z.toJSONSchema(scenarioSchema, {
     io: 'input',
     unrepresentable: 'any',
-    override: withoutCode,
+    override(context) {
+      withoutCode(context);
+      withUnit(context);
+    },
   });
   const protocol = {
     type: 'string',

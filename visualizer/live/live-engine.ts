@@ -61,6 +61,7 @@ import type { RunVerdict } from '../../harness/check/scenario-run.js';
 import { fileKind, unknownFileError } from '../../analysis/diagnosis/repro/file-kind.js';
 import { differenceFromRepro } from '../../analysis/diagnosis/repro/saved-run-difference.js';
 import { needsCommand, readDroppedScenario } from './dropped-scenario.js';
+import { requireUnits } from '../../harness/schema/duration-units.js';
 
 /** The run that results when the user intervenes, for example by crashing a node. */
 export interface ChangedRun {
@@ -284,6 +285,8 @@ export class LiveEngine {
    * @throws UsageError if the repro is invalid.
    */
   restart(text: string, changed: readonly string[]): LiveRecord {
+    const { settings = {} } = JSON.parse(text) as Repro;
+    requireUnits(Object.entries(settings).filter(([path]) => changed.includes(path)));
     const { scenario, repro } = this.readRun(changed.includes('state') ? withNodesOfState(text) : text);
     if (!isIntroductionName(scenario.name)) return this.open(text);
     const seeded = changed.includes('state') ? withoutSplitVote(scenario, repro) : repro;

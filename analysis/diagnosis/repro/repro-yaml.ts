@@ -1,6 +1,7 @@
 import { choiceMeaning } from './choice-meaning.js';
 import { isOpen, oneLine, readable } from './repro-text.js';
 import type { Repro } from './repro.js';
+import { reproFields } from '../../../harness/schema/repro-schema.js';
 
 /**
  * Formats a repro as editable YAML. The content is the same as for `reproText`, with explanatory comments.
@@ -8,7 +9,7 @@ import type { Repro } from './repro.js';
  */
 export function reproYaml(repro: Repro, schema?: string): string {
   const first = schema === undefined ? [] : [`# yaml-language-server: $schema=${schema}`];
-  return `${[...first, ...linesOf(readable(repro), '')].join('\n')}\n`;
+  return `${[...first, ...linesOf(reproFields.withUnits(readable(repro)), '')].join('\n')}\n`;
 }
 
 function linesOf(value: object, indent: string): string[] {

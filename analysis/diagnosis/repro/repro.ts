@@ -2,9 +2,9 @@ import { UsageError } from '../../../engine/index.js';
 import type { Added, ScenarioRun, Settings, RunPlan } from '../../../harness/index.js';
 import { LocatedDocument } from '../../../harness/schema/located-document.js';
 import { parseWith } from '../../../harness/fields/problems.js';
-import { REPRO_FORMAT, REPRO_VERSION, reproSchema } from '../../../harness/schema/repro-schema.js';
+import { REPRO_FORMAT, REPRO_VERSION, reproFields, reproSchema } from '../../../harness/schema/repro-schema.js';
 import { upgradedRepro } from '../../../harness/stored/readers.js';
-import { RUNTIME_VERSION } from '../../../harness/stored/runtime-version.js';
+import { isEarlier, RUNTIME_VERSION } from '../../../harness/stored/runtime-version.js';
 import { STUCK } from '../../../harness/wording/warning.js';
 import type { ChoiceOverride, DEFAULT } from '../../../engine/random/choice-override.js';
 import type { HostEnvironment } from '../../../engine/trace/record.js';
@@ -131,7 +131,8 @@ function withoutComments(json: string): string {
  * @throws UsageError listing every problem, each with its file, line, column, field, value and what was expected
  */
 export function readRepro(text: string, file: string): Repro {
-  const document = new LocatedDocument(text.trimStart().startsWith('{') ? withoutComments(text) : text);
+  const isJson = text.trimStart().startsWith('{');
+  const document = new LocatedDocument(isJson ? withoutComments(text) : text);
   const fail = (
     problems: readonly { readonly line: number; readonly column: number; readonly message: string }[],
   ): never => {
@@ -146,6 +147,8 @@ export function readRepro(text: string, file: string): Repro {
   if (typeof about !== 'object' || about === null || about['format'] !== REPRO_FORMAT) {
     return fail([{ line: 1, column: 1, message: `this file is not a repro (expected "format": "${REPRO_FORMAT}")` }]);
   }
+  const bare = isJson || isEarlier(about) ? [] : reproFields.bareDurations(about);
+  if (bare.length > 0) fail(bare.map((problem) => document.located(problem)));
   const parsed = parseWith(reproSchema, upgradedRepro(about));
   if ('data' in parsed) return parsed.data as unknown as Repro;
   return fail(parsed.problems.map((problem) => document.located(problem)));

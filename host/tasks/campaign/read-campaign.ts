@@ -16,6 +16,7 @@ import { upgradedCampaign } from '../../../harness/stored/readers.js';
 import type { UnknownRecord } from '../../../base/objects.js';
 import { readText } from '../../input/files/files.js';
 import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type StoredCampaign } from './stored-campaign.js';
+import { settingsWithUnits } from '../../../harness/schema/duration-units.js';
 
 const count = z.int().min(0);
 const marks = z.record(z.string(), count);
@@ -86,7 +87,7 @@ const campaign = z.object({
     code: z.string().optional(),
     runtimeVersion: z.int().min(1),
     bug: z.string().optional(),
-    settings: z.record(z.string(), z.string()),
+    settings: z.record(z.string(), z.string()).transform(settingsWithUnits),
     setAside: z.array(signedFailure).optional(),
     seed: z.string(),
     shard: z.object({ shard: count, of: z.int().min(1) }).optional(),

@@ -5,6 +5,7 @@ import { oneLine } from '../../../analysis/diagnosis/repro/repro-text.js';
 import { quoted, typescriptOf } from '../../../analysis/diagnosis/repro/typescript-text.js';
 import { writeOutput } from '../../output/write-output.js';
 import { relativePath } from '../../../base/node/native-paths.js';
+import { scenarioFields } from '../../../harness/schema/duration-units.js';
 
 /** Returns the name of a goal's scenario file without its extension, such as `1-elects-a-leader`. */
 export function goalFileStem({ says }: Goal, index: number): string {
@@ -37,7 +38,7 @@ ${fields.join('')}});
 export function writeProgramScenario(path: string, exercise: Exercise, goal: Goal, program: string): void {
   const client = './client.mjs';
   writeOutput(resolve(path, '..', client), [exercise.program!.client], { kind: 'grade' });
-  const { name, summary, ...world } = inputOfGoal(exercise, goal);
+  const { name, summary, ...world } = scenarioFields.withUnits(inputOfGoal(exercise, goal));
   const fields = Object.entries({ name, summary, programs: pathFrom(path, program), client, ...world });
   writeOutput(
     path,

@@ -6,6 +6,7 @@ import type { Experiment, Scenario, ScenarioInput } from '../../../harness/index
 import { catalogue } from '../../../scenarios/index.js';
 import { historyCheckOf } from '../../../harness/history/history-checks.js';
 import { loadScenario } from '../../input/loading/load.js';
+import { scenarioFields } from '../../../harness/schema/duration-units.js';
 
 export const DEFAULT_BASE = 'raft/happy-path';
 
@@ -131,7 +132,7 @@ export function scenarioText(base: Scenario, comment: readonly string[], changes
     ...input,
     ...(faults && { faults }),
   };
-  return comment.map((line) => `# ${onOneLine(line)}\n`).join('') + stringify(text);
+  return comment.map((line) => `# ${onOneLine(line)}\n`).join('') + stringify(scenarioFields.withUnits(text));
 }
 
 /** Raises the number of clients if necessary, so that each group of nodes has its own client. */

@@ -16,8 +16,11 @@ import { isCodeFile, isYaml, shown, storedPath } from '../../input/files/files.j
 import type { TimerRule } from './mark-timer.js';
 import { COLUMNS } from './metrics.js';
 import { partMetricProblem, type PartMetric } from './part-metrics.js';
-import { fleetSchema, protocolSchema, tracePlanOf, type TracePlan } from './fleet/trace-plan.js';
+import { fleetSchema, protocolSchema, bareFleetSetting, tracePlanOf, type TracePlan } from './fleet/trace-plan.js';
 import type { Replay } from './fleet/replay.js';
+import { bareSetting } from '../../../harness/schema/duration-units.js';
+import { SchemaField } from '../../../harness/fields/schema-field.js';
+import { scenarioSchema } from '../../../harness/schema/schema.js';
 
 export const SEEDS_MAX = 100_000;
 
@@ -185,6 +188,7 @@ export function readStudy(text: string, file: string, warn?: (text: string) => v
   const scenarios = scenarioNames(parsed.data);
   const timers = Object.entries(timeUntil).map(([name, rule]) => ({ name, rule }));
   const problems = [
+    ...bareDurations(content, set),
     ...keyProblems(parsed.data),
     ...metricProblems(metrics),
     ...timers.flatMap((one) => timerProblems(one, [...Object.keys(set), ...metrics])),
@@ -227,6 +231,19 @@ export function readStudy(text: string, file: string, warn?: (text: string) => v
     tracePlans,
     measuring: measuringOf(parsed.data),
   };
+}
+
+/** Finds the durations without a unit, also in the fields that the study passes on to its scenarios. */
+function bareDurations(content: unknown, set: Readonly<Record<string, readonly string[]>>): Problem[] {
+  const { clients, network } = scenarioSchema.shape;
+  const copied = z.object({ clients, network, protocols: z.array(scenarioSchema.pick({ check: true })) });
+  const inSettings = Object.entries(set).flatMap(([setting, values]) =>
+    values.flatMap((text, i) => {
+      const found = [...bareSetting(setting, text), ...bareFleetSetting(setting, text)];
+      return found.map(({ message }) => ({ path: ['set', setting, ...(values.length > 1 ? [i] : [])], message }));
+    }),
+  );
+  return [...[studySchema, copied].flatMap((schema) => new SchemaField(schema).bareDurations(content)), ...inSettings];
 }
 
 /** A file that exists relative to the working directory keeps that meaning, which it had in earlier releases. */

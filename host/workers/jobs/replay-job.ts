@@ -58,6 +58,7 @@ import {
   missingViolationText,
   TRACE_DIFFERS,
 } from '../../../analysis/diagnosis/repro/saved-run-difference.js';
+import { settingsWithUnits } from '../../../harness/schema/duration-units.js';
 
 type ReplayJob = Extract<Job, { kind: 'replay' }>;
 
@@ -121,7 +122,7 @@ async function replayTrace(
     throw new UsageError('replay', `--set applies only to a repro, but ${name} is a trace`, 'use run with its seed');
   const trace = inFile(name, () => readTraceEvents(linesOf(text), () => {}));
   const { footer } = trace;
-  const header = upgradedHeader(trace.header);
+  const header = upgradedHeader({ ...trace.header, settings: settingsWithUnits(trace.header.settings) });
   refuseRealTime(trace, job.file);
   const known = await scenarioNamedIn(name, withLocatedScenario(header, job.file), load);
   const scenario = header.plan === undefined ? known : scenarioOf(known, { plan: header.plan as RunPlan });

@@ -143,16 +143,7 @@ describe('notes about the plan', () => {
       { clients: { ...clients, start: '2s', stop: '1s' } },
       'clients send no requests: they stop at 1 s, before they start at 2 s',
     ],
-    [
-      'an end time without a unit',
-      { until: 3, faults: [late] },
-      'nothing happened because the run ended after 3 µs (a number without a unit means microseconds); did you mean 3s?',
-    ],
-    [
-      'a fault time without a unit',
-      { faults: [{ do: 'pause', target: 'n1', at: 2, for: '1s' }] },
-      'faults.0.at has no unit, so it means 2 us; did you mean 2s?',
-    ],
+    ['a run that is too short', { until: 3, faults: [late] }, 'nothing happened because the run ended after 3 µs'],
   ])('report %s', (_, more, note) => expect(planNotes(run({ ...calm, ...more }))).toEqual([note]));
   it('list the first late faults and count the rest', () => {
     const notes = planNotes(run({ ...calm, faults: Array.from({ length: 9 }, () => late) }));

@@ -60,3 +60,18 @@ ${more}`;
     expect(await place.refusal(['run', 'target.yaml'])).toMatch(/target\.yaml:7:25: .*"n9"/);
   });
 });
+
+it.each([
+  [['run', 'raft', '--set', 'clients.timeout=500'], '--set clients.timeout: expected a duration with a unit'],
+  [
+    ['cap', 'raft/happy-path', '--vary', 'clients.timeout=1s,500'],
+    '--vary clients.timeout: expected a duration with a unit',
+  ],
+  [
+    ['fuzz', 'bare.yaml'],
+    'bare.yaml:7:35: faults.0.for: expected a duration with a unit, such as 2000ms or 2000us, got 2000',
+  ],
+])('refuses a duration without a unit in %j', async (words, message) => {
+  place.write('bare.yaml', `${yaml}faults:\n  - { do: pause, target: n1, for: 2000 }\n`);
+  expect(await place.refusal(words)).toContain(message);
+});

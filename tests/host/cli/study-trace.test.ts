@@ -139,7 +139,7 @@ it.each([
   ['trace: t.csv\nscenarios: [a]', 'scenarios: a study with a `trace` lists `protocols` instead'],
   ['trace: t.csv\nprotocols: [raft, raft]', 'raft is listed twice'],
   ['trace: { file: t.csv, node: 5 }\nprotocols: [raft]', 'did you mean nodes?'],
-  ['trace: t.csv\nprotocols: [raft]\nreplacement: { after: 60 }', 'with a unit as in 60min'],
+  ['trace: t.csv\nprotocols: [raft]\nreplacement: { after: 60 }', 'replacement.after: expected a duration with a unit'],
   ['scenarios: [a]\noutageAfter: soon', 'x.yaml:3:14: outageAfter'],
 ])('the study %j is refused', (text, message) => {
   expect(() => readStudy(`name: x\n${text}`, 'x.yaml')).toThrow(message);

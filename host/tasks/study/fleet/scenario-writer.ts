@@ -18,6 +18,7 @@ import { clientsOf, locatedClients, nodeName, placedScenario } from './placed-sc
 import type { ProtocolTraits } from './protocol-traits.js';
 import { dependsOnPositions } from './survivors/quorum-table.js';
 import type { TracePlan } from './trace-plan.js';
+import { scenarioFields } from '../../../../harness/schema/duration-units.js';
 
 /** The time within which a leader must emerge if a study states its site. */
 const ELECTION_TIME_MAX = '2min';
@@ -171,5 +172,5 @@ function labelOf({ protocol, fleetSettings }: TracePlan): string {
 function usualCheck(protocol: string): object | undefined {
   const usual = `${protocolNamed(protocol).name}/happy-path`;
   const scenario = catalogue.find(({ name }) => name === usual);
-  return scenario?.kind === 'scenario' ? scenario.input.check : undefined;
+  return scenario?.kind === 'scenario' ? scenarioFields.withUnits(scenario.input).check : undefined;
 }

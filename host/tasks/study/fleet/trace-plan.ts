@@ -1,11 +1,12 @@
 import { z } from 'zod';
-import { ms } from '../../../../engine/time.js';
 import { DIRECTIONS, LOSS_UNITS, MISSING_MEANINGS } from '../../../../analysis/failure-logs/links/link-options.js';
 import { FILLS, MEANINGS, PARTIAL_MEANINGS } from '../../../../analysis/failure-logs/trace-scenario.js';
 import { duration, nodeCount } from '../../../../harness/fields/schema-parts.js';
 import type { ReplacementPolicy } from '../../../../analysis/failure-logs/fleet/membership.js';
 import { parseWith, type Problem } from '../../../../harness/fields/problems.js';
 import { scalar, setPath, type Settings } from '../../../../harness/schema/settings.js';
+import { bareSetting } from '../../../../harness/schema/duration-units.js';
+import { SchemaField } from '../../../../harness/fields/schema-field.js';
 
 /** YAML reads a node or a column that is named 17 as a number. */
 const name = z.union([z.string().min(1), z.number()]).transform(String);
@@ -96,19 +97,14 @@ const placementSchema = z.preprocess(
     })),
 );
 
-/** A bare number is in microseconds, so `60` or `3600` is almost certainly a mistake. */
-const replacementTime = duration.refine((us) => us === 0 || us >= ms(100), {
-  message: 'expected 0 or at least 100ms, with a unit as in 60min',
-});
-
 const replacementSchema = z.preprocess(
   (given) => (typeof given === 'string' ? { after: given } : given),
   z.strictObject({
     after: z
-      .union([z.literal('never'), replacementTime])
+      .union([z.literal('never'), duration])
       .optional()
       .describe('The time for which a member must have been down'),
-    copy: replacementTime.default(0).describe('The time that a spare needs to copy the data'),
+    copy: duration.default(0).describe('The time that a spare needs to copy the data'),
   }),
 );
 
@@ -172,6 +168,15 @@ const SHORT_SETTINGS: ReadonlyMap<string, string> = new Map([
 ]);
 const FLEET_SETTING = /^((nodes|groupSize|clients\.count)$|(trace|placement|replacement|geography)(\.|$))/;
 
+function fleetPathOf(path: string, text: string): string {
+  return text.startsWith('{') ? path : (SHORT_SETTINGS.get(path) ?? path);
+}
+
+/** Returns a problem for each duration without a unit in a setting of the fleet. */
+export function bareFleetSetting(path: string, text: string): Problem[] {
+  return bareSetting(fleetPathOf(path, text), text, new SchemaField(sweptSchema));
+}
+
 /** Applies one combination of settings to the study's fleet. */
 export function tracePlanOf(
   base: Partial<Record<keyof FleetPlan, unknown>>,
@@ -183,8 +188,7 @@ export function tracePlanOf(
   const fields = structuredClone({ trace: {}, ...base }) as FleetPlan;
   const listed = fields.trace.nodes;
   if (protocol.nodes !== undefined) fields.trace.nodes = protocol.nodes;
-  for (const [path, text] of own)
-    setPath(fields, text.startsWith('{') ? path : (SHORT_SETTINGS.get(path) ?? path), scalar(text));
+  for (const [path, text] of own) setPath(fields, fleetPathOf(path, text), scalar(text));
   const parsed = parseWith(sweptSchema, fields);
   if ('problems' in parsed)
     return {

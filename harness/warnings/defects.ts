@@ -19,8 +19,6 @@ import { beforeFinalReads } from '../description/final-reads.js';
 const ENDLESS: readonly (WarningKind | undefined)[] = ['stall', 'hang', 'chatter'];
 /** A lossy network can defeat a few attempts in a row, but not this many. */
 const VAIN_ATTEMPTS_MIN = 20;
-/** Matches the simulator's own timeout, and that of a client program, such as `AbortSignal.timeout`. */
-const GAVE_UP = /time[d ]*out/i;
 /** With this many changes between the nodes that answer, serving is no duty of a single leader. */
 const ALTERNATIONS_MIN = 4;
 
@@ -102,8 +100,8 @@ function unansweredRequest({ kind, node }: Warning, findings: Evidence): string 
   const overdue = outstanding.overdue(trouble).find((operation) => operation.node === node);
   if (overdue !== undefined) return overdue.request;
   const calls = outstanding.waits(trouble).filter((wait) => wait.node === node && wait.isRequest === true);
-  const timedOut = trouble.unknown.filter(({ error }) => GAVE_UP.test(error));
-  const unanswered = [...timedOut, ...trouble.open.map((operation) => ({ ...operation, endedAt: Infinity }))];
+  // An operation without a result has waited for the call, whether the simulator or its client then gave up.
+  const unanswered = [...trouble.unknown, ...trouble.open.map((operation) => ({ ...operation, endedAt: Infinity }))];
   return unanswered.find(
     ({ request, startedAt, endedAt }) =>
       !isExempt(run.scenario, request) && calls.some(({ since }) => since >= startedAt && since <= endedAt),

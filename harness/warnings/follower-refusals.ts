@@ -3,16 +3,12 @@ import type { Trouble } from '../../engine/control/aftermath.js';
 import type { Micros } from '../../engine/index.js';
 import { errorKey } from '../wording/warning-text.js';
 
-/** The usual words of a node that sends clients elsewhere. "No leader" is not among them, because it names an outage. */
-const REFERRALS = [
-  /(not|n't|wrong|only)[ _-]?(the |an? )?(current |raft |cluster )?(leader|primary|master|coordinator)/i,
-  /\b(is|am|as) an? (follower|backup|standby)|\bread-?only\b|\bredirect/i,
-  /\bstatus (code )?(30[1278]|421)\b/,
-];
+/** A redirect or Misdirected Request, with which a node sends clients elsewhere. */
+const REFERRAL_STATUS = /\bstatus (code )?(30[1278]|421)\b/;
 /** A follower may refuse with one of these and any text, but so may a server in trouble. */
 const AMBIGUOUS_STATUS = /\bstatus (code )?(40[0359]|503)\b/;
 
-/** Recognizes the errors with which followers refuse clients. A client program may report them as unknown outcomes. */
+/** Recognizes the HTTP statuses with which followers refuse clients. A client declares any other refusal as `definite`. */
 export class FollowerRefusals {
   /** The errors that nodes give although they have never served the request, so that no fault has changed them. */
   private readonly usual: ReadonlySet<string>;
@@ -24,7 +20,7 @@ export class FollowerRefusals {
   }
 
   includes({ error }: UnknownOutcome): boolean {
-    return REFERRALS.some((words) => words.test(error)) || (this.usual.size > 0 && this.usual.has(errorKey(error)));
+    return REFERRAL_STATUS.test(error) || (this.usual.size > 0 && this.usual.has(errorKey(error)));
   }
 
   /** True if a node only refuses, or a client has only met such nodes, while another one has served since a time. */

@@ -4,7 +4,8 @@ import { runPrograms } from './programs.js';
 const CLIENT = `export async function get(_, { host }) {
   const response = await fetch(\`http://\${host}/\`);
   const text = await response.text();
-  if (!response.ok) throw new Error(\`status \${response.status}: \${text}\`);
+  const definite = text === 'definite';
+  if (!response.ok) throw Object.assign(new Error(\`status \${response.status}: \${text}\`), { definite });
 }`;
 
 /** @param refuses a condition on `node` and on `isLate`, which holds from the second second on */
@@ -29,7 +30,8 @@ async function warningsIf(refuses: string, status: number, text: string): Promis
 }
 
 it.each([
-  ['followers name the leader', "node !== 'n1'", 500, 'Not the leader; try n1'],
+  ['the client declares the refusal as definite', "node !== 'n1'", 500, 'definite'],
+  ['followers answer with Misdirected Request', "node !== 'n1'", 421, 'Kein Anführer'],
   ['followers give only a status', "node !== 'n1'", 503, ''],
   ['the leader changes', "node !== (isLate ? 'n2' : 'n1')", 400, 'ErrWrongLeader'],
 ])('no warning is given if %s', async (_, refuses, status, text) =>
@@ -39,6 +41,7 @@ it.each([
 it.each([
   ['the leader refuses too', "node !== 'n1' || isLate", 503, 'not the leader'],
   ['one of the serving nodes becomes unavailable', "node === 'n2' && isLate", 503, 'the pool is empty'],
+  ['only the words of a server error suggest a follower', "node === 'n2'", 500, 'Not the leader; try n1'],
   ['a node has never worked', "node === 'n2'", 500, 'TypeError'],
 ])('a stall is reported if %s', async (_, refuses, status, text) =>
   expect(await warningsIf(refuses, status, text)).toContainEqual(expect.stringMatching(/^stall: /)),

@@ -141,6 +141,11 @@ export function keepAside(file: string): string {
   }
 }
 
+/** True if `name` is one of the names that `keepAside` gives to `file`. */
+export function isKeptAside(name: string, file: string): boolean {
+  return name !== file && name.replace(/\.earlier(-\d+)?(?=\.\w+$)/, '') === file;
+}
+
 /** Removes an output that is no longer true, such as the repro of a corrected submission. Any other file is kept aside. */
 export function removeOutput(file: string, kind: OutputKind): void {
   if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return;

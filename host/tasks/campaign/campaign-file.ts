@@ -8,9 +8,10 @@ import type { CampaignState, SeedOutcome } from '../../../analysis/search/index.
 import type { Examinations } from '../../../analysis/search/fuzz/causes.js';
 import type { CampaignFolder } from './campaign-folder.js';
 import { campaignName, differenceFrom, type CampaignKey } from './campaign-key.js';
-import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type StoredCampaign } from './stored-campaign.js';
-import { removeAbandoned } from '../../output/partial-file.js';
-import { writeOutput, type Standing } from '../../output/write-output.js';
+import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type SavedCampaign, type StoredCampaign } from './stored-campaign.js';
+import { removeAbandoned, removeIfExists } from '../../output/partial-file.js';
+import { isKeptAside, keepAside, writeOutput, type Standing } from '../../output/write-output.js';
+import { shown } from '../../input/files/files.js';
 import { changedFiles, ReadLog } from '../../input/loading/file-reads.js';
 import { someOf } from '../study/measured.js';
 import { namePart } from './repro-files.js';
@@ -33,6 +34,8 @@ export class CampaignFile {
   doubtedInvariants: readonly DoubtedInvariant[] = [];
   modules: ModulesTrial | undefined;
   private savedAt = performance.now();
+  /** The campaigns that were kept aside for being longer. Each is removed once this campaign is as long. */
+  private longer: readonly { readonly path: string; readonly runs: number }[] = [];
 
   constructor(
     readonly folder: CampaignFolder,
@@ -53,10 +56,11 @@ export class CampaignFile {
    *
    * @throws UsageError if a file that it read has changed
    */
-  resume(found: StoredCampaign): void {
+  resume(found: SavedCampaign): void {
     const changed = changedFiles(found.reads ?? {});
     if (changed.length > 0)
       throw new UsageError('resume', `cannot resume: ${someOf(changed)} changed after the saved runs`, START_AGAIN);
+    if (isKeptAside(found.path, this.path)) this.longer = [{ path: found.path, runs: found.tally.runs }];
     this.examined = found.examined ?? {};
     this.readLog.add(found.reads ?? {});
   }
@@ -97,20 +101,30 @@ export class CampaignFile {
       seconds,
       tally,
     };
-    const judge = (file: string): Standing => this.standingOf(peek(file), tally.runs);
-    this.folder.attempt(() => writeOutput(this.path, [`${JSON.stringify(kept)}\n`], { judge, isDurable: true }));
+    const judge = (file: string): Standing => this.makeRoom(peek(file), tally.runs);
+    this.folder.attempt(() => {
+      writeOutput(this.path, [`${JSON.stringify(kept)}\n`], { judge, isDurable: true });
+      for (const { path, runs } of this.longer) if (runs <= tally.runs) removeIfExists(path);
+      this.longer = this.longer.filter(({ runs }) => runs > tally.runs);
+    });
     this.savedAt = performance.now();
   }
 
-  /** A campaign of code or data that has been edited since can be neither resumed nor merged, so it is replaced. */
-  private standingOf(saved: StoredCampaign | null, runs: number): Standing {
+  /** Judges the present file. A longer campaign of other code or data is moved aside, because the edit may be undone. */
+  private makeRoom(saved: StoredCampaign | null, runs: number): Standing {
     if (saved === null) return 'foreign';
     const { code, ...withoutCode } = saved.key;
     const isEdited = saved.key.scenario === this.key.scenario && code !== this.key.code;
     const updated = isEdited ? { ...withoutCode, ...definedFields(this.key, ['code']) } : saved.key;
     if (differenceFrom(this.key, updated) !== null) return 'foreign';
-    const isFurther = !isEdited && saved.tally.runs > runs && changedFiles(saved.reads ?? {}).length === 0;
-    return isFurther ? 'further' : 'replaceable';
+    if (saved.tally.runs <= runs) return 'replaceable';
+    if (!isEdited && changedFiles(saved.reads ?? {}).length === 0) return 'further';
+    const path = keepAside(this.path);
+    this.longer = [...this.longer, { path, runs: saved.tally.runs }];
+    this.folder.log(
+      `splitbrain: the ${saved.tally.runs} runs from before your edit are kept in ${shown(path)}, until this campaign is as long`,
+    );
+    return 'replaceable';
   }
 }
 

@@ -9,7 +9,7 @@ export class CampaignFolder {
 
   constructor(
     readonly path: string,
-    private readonly log: (text: string) => void,
+    readonly log: (text: string) => void,
   ) {}
 
   /** @returns the reason why the write failed, or undefined if it succeeded */

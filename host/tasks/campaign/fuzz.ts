@@ -5,7 +5,7 @@ import { foundText, fuzzProgress } from '../../../analysis/report/text/fuzz-scre
 import { isEarlier } from '../../../harness/stored/runtime-version.js';
 import { originOf } from '../../../analysis/diagnosis/repro/origin.js';
 import { EARLIER_FAILURES_PASS, findSavedCampaign, retireCampaign } from './saved-campaign.js';
-import type { StoredCampaign } from './stored-campaign.js';
+import type { SavedCampaign } from './stored-campaign.js';
 import { countedFailures, runCampaign, type CampaignState } from '../../../analysis/search/fuzz/campaign.js';
 import { byCause, byRankedCause, withCurrentMessages, withExaminations } from '../../../analysis/search/fuzz/causes.js';
 import { checkArgument, rules } from '../check-options.js';
@@ -368,7 +368,7 @@ async function search(
   return result;
 }
 
-async function resumeFrom(saved: StoredCampaign, file: CampaignFile, task: Task): Promise<SavedWork> {
+async function resumeFrom(saved: SavedCampaign, file: CampaignFile, task: Task): Promise<SavedWork> {
   file.resume(saved);
   const { tally, seconds, reads } = saved;
   const { key } = file;

@@ -11,17 +11,14 @@ import { keepAside } from '../../output/write-output.js';
 import type { Task } from '../task.js';
 import { EXTENSION, peek, START_AGAIN, type CampaignFile } from './campaign-file.js';
 import { differenceFrom, type CampaignKey } from './campaign-key.js';
-import type { StoredCampaign } from './stored-campaign.js';
-
-export interface SavedCampaign extends StoredCampaign {
-  readonly path: string;
-}
+import type { SavedCampaign } from './stored-campaign.js';
+import { changedFiles } from '../../input/loading/file-reads.js';
 
 export const EARLIER_FAILURES_PASS =
   "splitbrain: warning: the saved failures pass with today's rules, which is no evidence of a fix; merge the kept file to get their repros";
 
 /**
- * Reads the saved campaign that has the key of `file`, under today's rules or else under earlier ones.
+ * Reads the saved campaign that has the key of `file`: the longest one that can be continued, or else one of earlier rules.
  *
  * @throws UsageError if there is none
  */
@@ -29,17 +26,21 @@ export async function findSavedCampaign(file: CampaignFile): Promise<SavedCampai
   const folder = file.folder.path;
   const { readCampaign } = await import('./read-campaign.js');
   const read = (path: string): SavedCampaign => ({ ...readCampaign(path), path });
+  const others = namesIn(folder).flatMap((name) => {
+    const path = joinPath(folder, name);
+    const found = name.endsWith(EXTENSION) ? peek(path) : null;
+    return found === null ? [] : [{ ...found, path, difference: differenceBeyondRules(file.key, found.key) }];
+  });
+  const [longest] = others
+    .filter(({ key, reads = {} }) => differenceFrom(file.key, key) === null && changedFiles(reads).length === 0)
+    .sort((a, b) => b.tally.runs - a.tally.runs || Number(b.path === file.path) - Number(a.path === file.path));
+  if (longest !== undefined) return read(longest.path);
   if (existsSync(file.path)) {
     const found = read(file.path);
     const difference = differenceBeyondRules(file.key, found.key);
     if (difference === null) return found;
     throw new UsageError('resume', `cannot resume: ${file.path} ${difference}`, START_AGAIN);
   }
-  const others = namesIn(folder).flatMap((name) => {
-    const path = joinPath(folder, name);
-    const key = name.endsWith(EXTENSION) ? peek(path)?.key : undefined;
-    return key === undefined ? [] : [{ path, key, difference: differenceBeyondRules(file.key, key) }];
-  });
   const matching = others.filter(({ difference }) => difference === null);
   const same = matching.find(({ key }) => !isEarlier(key)) ?? matching[0];
   if (same !== undefined) return read(same.path);

@@ -25,3 +25,7 @@ export interface StoredCampaign extends Pick<CampaignState, 'tally' | 'seconds'>
   /** False if the campaign is still running or was interrupted. */
   readonly isOver: boolean;
 }
+
+export interface SavedCampaign extends StoredCampaign {
+  readonly path: string;
+}

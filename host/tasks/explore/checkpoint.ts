@@ -110,8 +110,7 @@ export function readCheckpoint<T>(file: string, key: CheckpointKey, use: (checkp
     const sections = opened.verifiedSections();
     const { totals, evidence, waitingCount, ...described } = nextValue<Header>(sections);
     // The key covers the source files too, but cannot say which of them has changed.
-    const { reads = {}, variables } = described;
-    const changed = [...changedFiles(reads), ...(variables ? changedVariables(variables) : [])];
+    const changed = changedInputs(described);
     if (changed.length > 0)
       throw new UsageError(
         'checkpoint-mismatch',
@@ -149,15 +148,25 @@ export function readHeader(file: string): CheckpointHeader {
   });
 }
 
-/** Compares a file with the search that is being saved. A search of files that have changed since cannot be resumed. */
+/** Compares a file with the search that is being saved. A larger search of other code is kept, as the edit may be undone. */
 function standingOf(file: string, { key, totals }: Header, isResumed: boolean): Standing {
   // A resumed file has been verified once, and may have gigabytes.
   const saved = withFile(file, (opened) => opened.header(!isResumed));
   if (saved === undefined) return 'foreign';
-  if (saved.totals.states <= totals.states || changedFiles(saved.reads ?? {}).length > 0) return 'replaceable';
+  if (saved.totals.states <= totals.states) return 'replaceable';
   const isSameSearch = Object.keys(key).every((name) => saved.key[name] === key[name]);
-  const hasSameVariables = saved.variables === undefined || changedVariables(saved.variables).length === 0;
-  return isSameSearch && hasSameVariables ? 'further' : 'foreign';
+  return isSameSearch && changedInputs(saved).length === 0 ? 'further' : 'foreign';
+}
+
+/** Returns the files and the environment variables that have changed since a search read them. */
+function changedInputs({ reads = {}, variables }: Pick<Header, 'reads' | 'variables'>): string[] {
+  return [...changedFiles(reads), ...(variables ? changedVariables(variables) : [])];
+}
+
+/** Returns the number of states in a checkpoint, or undefined if its build or its inputs differ from today's. */
+export function resumableStates(file: string, build: string): number | undefined {
+  const header = existsSync(file) ? withFile(file, (opened) => opened.header(false)) : undefined;
+  return header?.key[BUILD_KEY] === build && changedInputs(header).length === 0 ? header.totals.states : undefined;
 }
 
 /** True if the file is a checkpoint that another build wrote. This does not verify the file's checksum. */

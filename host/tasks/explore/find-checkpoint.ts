@@ -1,9 +1,13 @@
 import { existsSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { joinPath } from '../../../base/node/native-paths.js';
 import { UsageError } from '../../../base/errors.js';
 import { boundsReport } from '../../../analysis/report/explore-summary.js';
 import type { ExploreReport } from '../../../analysis/report/json/explore-report.js';
+import { namesIn } from '../../input/files/files.js';
+import { isKeptAside } from '../../output/write-output.js';
 import { buildId } from '../../input/loading/build-id.js';
-import { isFromAnotherBuild, readHeader, type CheckpointHeader } from './checkpoint.js';
+import { isFromAnotherBuild, readHeader, resumableStates, type CheckpointHeader } from './checkpoint.js';
 
 /** The file in which a search is saved, and the search that `--resume` found. */
 export interface FoundCheckpoint {
@@ -26,11 +30,22 @@ export function findCheckpoint(name: string, resume: boolean): FoundCheckpoint {
   const isForeign = isFromAnotherBuild(usual, buildId());
   const file = isForeign || existsSync(own) ? own : usual;
   if (!resume) return { file };
-  if (existsSync(file)) return { file, resumed: readHeader(file) };
+  const saved = resumableStates(file, buildId()) === undefined ? (largestKeptAside(file) ?? file) : file;
+  if (existsSync(saved)) return { file: saved, resumed: readHeader(saved) };
   if (!isForeign)
     throw new UsageError('no-checkpoint', `nothing to resume: ${file} does not exist`, 'leave out --resume');
   const { version, bounds, transport, nodes, totals } = readHeader(usual);
   const { states, transitions, depth } = totals;
   const limits = bounds && transport && { bounds: boundsReport(bounds), transport };
   return { file, old: { file: usual, version, ...limits, ...(nodes && { nodes }), states, transitions, depth } };
+}
+
+/** Returns the largest search of today's code that a smaller search of other code has moved aside. */
+function largestKeptAside(file: string): string | undefined {
+  const folder = dirname(file);
+  const kept = namesIn(folder)
+    .filter((name) => isKeptAside(name, basename(file)))
+    .map((name) => joinPath(folder, name))
+    .map((path) => ({ path, states: resumableStates(path, buildId()) ?? 0 }));
+  return kept.filter(({ states }) => states > 0).sort((a, b) => b.states - a.states)[0]?.path;
 }

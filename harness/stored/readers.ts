@@ -7,6 +7,7 @@ import type { TraceHeader } from '../../engine/index.js';
 import { isEarlier, type StoredLabel } from './runtime-version.js';
 import { withTargetKey } from '../../engine/faults/earlier-key.js';
 import { withCodes } from './earlier-codes.js';
+import { withPresentLabel } from '../../engine/random/earlier-stream.js';
 
 /** The last planner of release 1.x, and the runtime version that belongs to it. */
 const LAST_PLANNER = { planner: 11, runtimeVersion: 10 };
@@ -43,6 +44,22 @@ export function upgradedScenario(content: UnknownRecord): UnknownRecord {
   return respelled(withoutSelectors, hasEarlierMeanings);
 }
 
+/** The first lines of the scenario that `grade` writes for a program. */
+const WRITTEN_BY_GRADE = /^name: ".*"\nsummary: ".*"\nprograms: ".*"\nclient: "\.\/client\.mjs"\n/;
+
+/**
+ * True if an earlier release may have written a duration without a unit in this field of a scenario file. `import`,
+ * `study` and `grade` copied such numbers from their inputs. The faults that the first two added had units.
+ */
+export function mayHaveMicroseconds(text: string, { name, importedFrom }: UnknownRecord, field: unknown): boolean {
+  const replaysFailures = name === 'imported' || importedFrom !== undefined || String(name).startsWith('trace/');
+  return replaysFailures ? field !== 'faults' : WRITTEN_BY_GRADE.test(text);
+}
+
+export function microsecondsText(file: string, paths: readonly string[]): string {
+  return `${file}: reading ${paths.join(', ')} as microseconds, which earlier releases wrote; add a unit such as us or ms`;
+}
+
 /** Converts the faults of a scenario. A scenario in TypeScript has no other reader. */
 export function upgradedFaults<Input>(input: Input): Input {
   if (!isRecord(input) || !Array.isArray(input['faults'])) return input;
@@ -65,15 +82,24 @@ export function upgradedRepro<Content extends object>(content: Content): Content
   const { settings, others, overrides, interventions } = content as UnknownRecord;
   const { runtimeVersion = 1 } = content as StoredLabel;
   const hasEarlierMeanings = isEarlier(content) && runtimeVersion < PRESENT_MEANINGS_SINCE;
-  const choice = (value: unknown): unknown => (value === 'dull' ? 'default' : value);
   const reseeded = Array.isArray(interventions) && { interventions: interventions.map(withRecoverySeed) };
   return {
     ...respelled({ ...content, ...reseeded }, hasEarlierMeanings),
     ...(isRecord(settings) && { settings: upgradedSettings(settings, hasEarlierMeanings) }),
     ...(isRecord(settings) && labelOfSettings(settings, content)),
-    ...(others !== undefined && { others: choice(others) }),
-    ...(isRecord(overrides) && { overrides: mapValues(overrides, choice) }),
+    ...(others !== undefined && { others: upgradedChoice(others) }),
+    ...(isRecord(overrides) && { overrides: upgradedOverrides(overrides) }),
   };
+}
+
+function upgradedChoice(value: unknown): unknown {
+  return value === 'dull' ? 'default' : value;
+}
+
+function upgradedOverrides(overrides: UnknownRecord): UnknownRecord {
+  return Object.fromEntries(
+    Object.entries(overrides).map(([key, value]) => [withPresentLabel(key), upgradedChoice(value)]),
+  );
 }
 
 function withRecoverySeed(action: unknown): unknown {

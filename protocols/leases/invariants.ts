@@ -41,6 +41,8 @@ const tokensRise: Invariant<Leases> = invariant({
   afterStep(memory, node) {
     if (node.id !== node.members[0]) return null;
     const { granted } = node.volatile.service;
+    // The grant waits for the sync of its epoch. If a crash loses the epoch, no holder has seen the token.
+    if (granted !== null && node.synced.epoch < node.durable.epoch) return null;
     const { last, isOut } = memory;
     memory.isOut = granted !== null;
     if (granted === null) return null;

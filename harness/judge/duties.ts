@@ -21,8 +21,10 @@ export interface Duties {
   readonly groups: readonly (readonly string[])[];
   /** The nodes that have a duty of their own, and without which service ends. */
   readonly masters: readonly string[];
-  /** The nodes with a duty of their own that may be leaders, although no node replaces them. */
+  /** The nodes with a duty of their own that may be leaders or have a spare, although no node replaces them. */
   readonly unclear: readonly string[];
+  /** The running nodes that do nothing in any profiling run. Each may be meant to replace a node that is lost. */
+  readonly spares: readonly string[];
   /** True if any node could do what any other does. */
   readonly areAlike: boolean;
 }
@@ -37,20 +39,32 @@ interface Profiling {
 /**
  * Nodes have the same duty if they send a common type of message in a profiling run, or none at all. For a node with a
  * duty of its own, a further run without it tells a leader from a master. Any sign of a takeover counts, even a failed
- * one, so that a broken failover makes no master.
+ * one, so that a broken failover makes no master. So does a spare that stays idle, because a bug may keep it unused.
  */
 export function findDuties(scenario: Scenario, probe: Probe): Duties {
-  const usual = sentTypesIn(probe(NO_ADDITIONS));
+  const healthy = probe(NO_ADDITIONS);
+  const usual = sentTypesIn(healthy);
   const groups = groupsOf(usual);
   const shared = groups.filter(({ length }) => length > 1);
   const lone = groups.flatMap((group) => (group.length === 1 ? absenceOf(group[0]!, { scenario, probe, usual }) : []));
-  const irreplaceable = lone.filter(({ mayBeLeader }) => !mayBeLeader);
+  const spares = idleNodesIn(healthy, usual).filter((node) => lone.every(({ senders }) => !senders.includes(node)));
+  const mayBeReplaced = ({ node, mayBeLeader }: Absence): boolean =>
+    mayBeLeader || (spares.length > 0 && !spares.includes(node));
+  const irreplaceable = lone.filter((absence) => !mayBeReplaced(absence));
   return {
     groups: [...shared, ...irreplaceable.map(({ node }) => [node])],
     masters: irreplaceable.filter(({ isNeeded }) => isNeeded).map(({ node }) => node),
-    unclear: lone.filter(({ isLeader, mayBeLeader }) => mayBeLeader && !isLeader).map(({ node }) => node),
+    unclear: lone.filter((absence) => mayBeReplaced(absence) && !absence.isLeader).map(({ node }) => node),
+    spares,
     areAlike: shared.length <= 1 && lone.every(({ isReplaced }) => isReplaced),
   };
+}
+
+/** Returns the running nodes that neither send to another node nor serve a client. */
+function idleNodesIn({ scenario: { standby = [] }, result }: ScenarioRun, sent: SentTypes): string[] {
+  const servers = new Set(Array.from(result.trace!.events(['ok']), ({ peer }) => peer));
+  const silent = [...sent.keys()].filter((node) => sent.get(node)!.size === 0);
+  return silent.filter((node) => !servers.has(node) && !standby.includes(node));
 }
 
 /** A duty, and the number of its nodes that are a minority. */
@@ -81,13 +95,17 @@ interface Absence {
   readonly isLeader: boolean;
   readonly mayBeLeader: boolean;
   readonly isNeeded: boolean;
+  /** The nodes that send messages in that run. */
+  readonly senders: readonly string[];
 }
 
 function absenceOf(node: string, { scenario, probe, usual }: Profiling): Absence {
   const run = probe(planWithout(scenario, node, 'down'));
   const typesOfOthers = (sent: SentTypes): string[] =>
     [...sent].flatMap(([other, types]) => (other === node ? [] : [...types]));
-  const sent = typesOfOthers(sentTypesIn(run));
+  const sentWithout = sentTypesIn(run);
+  const senders = [...sentWithout.keys()].filter((other) => sentWithout.get(other)!.size > 0);
+  const sent = typesOfOthers(sentWithout);
   const isReplaced = sent.some((type) => usual.get(node)!.has(type));
   const unusual = sent.filter((type) => !typesOfOthers(usual).includes(type));
   const isReaction = (): boolean => {
@@ -99,7 +117,14 @@ function absenceOf(node: string, { scenario, probe, usual }: Profiling): Absence
   const mayLead =
     leaders.length > 0 ? leaders.includes(node) : hasUnnamedLeader(scenario) || (unusual.length > 0 && isReaction());
   const isLeader = isReplaced || leaders.includes(node);
-  return { node, isReplaced, isLeader, mayBeLeader: isReplaced || mayLead, isNeeded: lacksService(scenario, run) };
+  return {
+    node,
+    isReplaced,
+    isLeader,
+    mayBeLeader: isReplaced || mayLead,
+    isNeeded: lacksService(scenario, run),
+    senders,
+  };
 }
 
 /** Without clients, or with a check that nodes agree on a leader, an election is the likely purpose of the system. */

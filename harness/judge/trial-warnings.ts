@@ -79,11 +79,14 @@ function harmOf(failed: ScenarioRun, passed: ScenarioRun): Violation | Warning |
   return failed.violations[0] ?? failed.warnings.find(isNew);
 }
 
-/** Returns the nodes and their peers, except for masters. */
+/** Returns the nodes and their peers, except for masters. The peers of a node with a duty of its own are its spares. */
 function peersOf(nodes: readonly string[], { scenario, profile }: JudgedSystem): string[] {
   const { peerGroups, showsDuties } = descriptionOf(scenario);
-  const masters = showsDuties ? profile(findDuties).masters : [];
   const peers = peerGroups.filter((group) => group.some((node) => nodes.includes(node))).flat();
+  if (!showsDuties) return peers;
+  const { masters, unclear, spares } = profile(findDuties);
+  if (spares.length > 0 && nodes.some((node) => unclear.includes(node)))
+    return peers.filter((node) => nodes.includes(node) || spares.includes(node));
   return peers.filter((node) => !masters.includes(node));
 }
 

@@ -31,7 +31,7 @@ export { hasExhaustedEvents, whyHistoryUnchecked } from './check/undecided.js';
 export { Watch } from './check/watch.js';
 export { whyNeverInjected, writtenStrategyCoverage } from './check/written-faults.js';
 
-export { wipeableNodesOf } from './description/assumptions.js';
+export { mayStoreData, wipeableNodesOf, type AssumptionName } from './description/assumptions.js';
 export { claimsOf, type Claim } from './description/claims.js';
 export { beforeFinalReads, finalReadsOf } from './description/final-reads.js';
 export { leaderOf } from './description/leader.js';
@@ -40,6 +40,7 @@ export { fallibleNodesOf, serversOf } from './description/peers.js';
 export { canSeparateNodes, descriptionOf } from './description/system-description.js';
 
 export { namedBy } from './faults/named-by.js';
+export { permanentCrashesIn } from './faults/unrepaired-faults.js';
 
 export { CELL_STATUSES, FINDING_KINDS } from './fields/finding-kinds.js';
 
@@ -70,6 +71,7 @@ export { patienceOf } from './liveness/recovery-period.js';
 export { ServiceLog } from './liveness/service-log.js';
 
 export { untriedAssumptions, type UntriedAssumption } from './reach/assumptions-reach.js';
+export { hasTakenEffect, worstEffectOfDisk } from './reach/claims-reach.js';
 export { reachGaps, scaleGaps } from './reach/gaps.js';
 export { ReachRecord, type RunFacts } from './reach/reach-record.js';
 export { addedReach, type Reach } from './reach/reach.js';

@@ -86,6 +86,12 @@ export interface Scenario extends ScenarioData {
    */
   readonly fixedOptions?: readonly string[];
   /**
+   * The scenario that `withSettings` has changed. A claim that only the settings rule out is no mistake.
+   *
+   * @internal
+   */
+  readonly beforeSettings?: Scenario;
+  /**
    * The script that the scenario was loaded from. A search begins where its actions end.
    *
    * @internal

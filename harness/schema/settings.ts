@@ -38,7 +38,11 @@ export function withSettings(scenario: Scenario, settings: Settings): Scenario {
   if (Object.keys(settings).length === 0) return scenario;
   const fixedOptions = [...(scenario.fixedOptions ?? []), ...Object.keys(settings).flatMap(optionAt)];
   try {
-    return { ...applied(scenario, settings), ...(fixedOptions.length > 0 && { fixedOptions }) };
+    return {
+      ...applied(scenario, settings),
+      beforeSettings: scenario,
+      ...(fixedOptions.length > 0 && { fixedOptions }),
+    };
   } catch (error) {
     throw error instanceof UsageError ? withJsonHint(withPathHint(error, scenario, settings), settings) : error;
   }

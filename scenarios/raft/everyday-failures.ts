@@ -201,7 +201,7 @@ export const rollingUpgrade: ScenarioInput = {
     at: `${i + 1}s`,
   })),
   check: linearizableStore,
-  swarm: { families: ['partition', 'link', 'pause'], disk: true },
+  swarm: { families: ['partition', 'link', 'pause'] },
 };
 
 export const bugOldVote: ScenarioInput = {

@@ -15,6 +15,7 @@ import {
   type ScenarioRun,
 } from '../../../harness/search-entry.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
+import { ruledOutClaims } from '../strategies/claims/idle-claims.js';
 import { planOf } from '../strategies/plan-of.js';
 import { FOLLOW_UPS, omitsTwins, strategyOf } from '../strategies/portfolio.js';
 import { endingsCoverage } from '../strategies/recipes/short-walks.js';
@@ -59,7 +60,7 @@ const omissions = new WeakMap<Scenario, readonly CheckTotal[]>();
  * run of the seed does not recur, the seed violates `determinism`, and the message names the original violation.
  */
 export function fuzzSeed(scenario: Scenario, seed: string, options: FuzzOptions): SeedOutcome {
-  const reach = new ReachRecord(scenario);
+  const reach = new ReachRecord(scenario, ruledOutClaims(scenario));
   const own = outcomeOfSeed(scenario, seed, options, reach);
   const checks = own.checks && withSkippedFinalChecks(scenario, own.checks);
   const found = { ...own, ...definedFields({ checks }), reach: reach.reach() };

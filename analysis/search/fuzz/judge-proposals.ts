@@ -127,7 +127,6 @@ function sumOf(
     const checks = run.verdict === 'ok' ? run.coverage : [];
     return proposal.checks === 'safety' ? checks.filter(({ check }) => !isAboutService(check)) : checks;
   });
-  const covered = passed.flatMap(({ proposal }) => proposal.covers ?? []);
   const undecided = passed.flatMap(({ run }) =>
     run.verdict === 'undecided' ? { check: 'the safety of some walks', reason: run.undecided } : [],
   );
@@ -135,7 +134,7 @@ function sumOf(
     plan: planOf(scenario, {}),
     run: undefined,
     warned: passed.find(({ run }) => run.warnings.length > 0)?.run,
-    coverage: bestCoverage([...meant, ...covered, ...undecided, ...limits]),
+    coverage: bestCoverage([...meant, ...undecided, ...limits]),
     totals: {
       events: results.reduce((sum, { events }) => sum + events, 0),
       digest: results.at(-1)!.digest,

@@ -13,6 +13,7 @@ import {
   type SwarmPlan,
 } from '../../../harness/search-entry.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
+import { claimSearches, dueClaims } from '../strategies/claims/claim-searches.js';
 import { FOLLOW_UPS, strategyOf, type SeedAssignment } from '../strategies/portfolio.js';
 import type { ProbeContext } from '../strategies/probes/probe-cache.js';
 import { profileOf } from '../strategies/probes/profile-of.js';
@@ -102,7 +103,8 @@ export function searchSeed(
 ): readonly [Strategy, Attempt | Conclusion] {
   const { strategy, turn } = options.assignment ?? strategyOf(scenario, seed);
   const { seen, isSample = false } = options;
-  const announce = strategy.plan === undefined || isSample ? options.onRun : undefined;
+  const claims = options.assignment === undefined ? dueClaims(scenario, seed) : [];
+  const announce = strategy.plan === undefined || isSample || claims.length > 0 ? options.onRun : undefined;
   const samples = new SymptomSamples(scenario, options.bug, seed);
   const probes = probesOf(scenario, definedFields({ bug: options.bug, host: probeHost, onRun: announce }), seen);
   const execute =
@@ -147,6 +149,12 @@ export function searchSeed(
   const found = searchWith(strategy, context, judgeWith(options.reach), judgeWith(null));
   // Only the runs that every campaign makes for this seed are a sample.
   if (options.warnings !== false && options.assignment === undefined) samples.finish();
+  if (found[1].run?.verdict === 'violation') return found;
+  for (const [search, own] of claimSearches(claims, context)) {
+    const result = judgeProposals(search, own, judgeWith(options.reach));
+    if (result?.run?.verdict === 'violation') return [search, result];
+    if (result !== null) context.reach.takeStrategy(search.name);
+  }
   return found;
 }
 

@@ -1,5 +1,5 @@
 import type { RecordedViolation, RunResult } from '../../../engine/index.js';
-import type { CheckCoverage, RunOptions, Scenario, SwarmPlan } from '../../../harness/search-entry.js';
+import type { RunOptions, Scenario, SwarmPlan } from '../../../harness/search-entry.js';
 import type { FaultOutcome } from '../fuzz/fault-tally.js';
 
 /** A run that a strategy asks for. `judgeProposals` makes it, and decides what it means. */
@@ -20,8 +20,6 @@ export interface PlanProposal {
   readonly isExtra?: true;
   /** With `safety`, returns the same faults with time to recover. A corrected system passes that plan in full. */
   readonly withRecovery?: () => SwarmPlan;
-  /** The entries of `checked` that the run adds if it passes. */
-  readonly covers?: readonly CheckCoverage[];
 }
 
 /** A run that a strategy has decided step by step, and in which it has seen a violation or a broken rule. */

@@ -31,6 +31,8 @@ export interface Strategy {
    * and is called after every search that passed.
    */
   weight?(scenario: Scenario): number;
+  /** Returns the reason why the strategy has nothing to try in a scenario, if that is certain without a run. */
+  obstacle?(scenario: Scenario): string | undefined;
   /**
    * Yields the runs of a seed, and receives each one that has not decided the seed. A strategy that steers its own runs
    * returns their sum. If a strategy has nothing to try, the seed gets the plan of `dense`.

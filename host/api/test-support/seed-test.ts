@@ -16,6 +16,7 @@ import { SeedsFile } from './seeds-file.js';
 import { simulateFailure } from './simulate.js';
 import { testConsole } from '../../../base/node/realm-bridge.js';
 import type { SeedOutcome } from '../../../analysis/search/index.js';
+import { refuseIdleClaims } from '../../../analysis/search/strategies/claims/idle-claims.js';
 import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
 import { findFailurePerNode } from './modules-test.js';
 import { refuseIdleSettings } from '../../../harness/check/refuse-idle-settings.js';
@@ -53,6 +54,7 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
   const file = seedsFile === undefined ? null : new SeedsFile(seedsFile);
   const runs = runsOf(scenario, options, file);
   refuseIdleSettings(scenario);
+  refuseIdleClaims(scenario);
   const shared = await findFailure(runs, bug);
   const perNode = 'checks' in shared ? await findFailurePerNode(scenario, runs, bug) : {};
   const found = perNode.failure ?? shared;

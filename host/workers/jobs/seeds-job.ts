@@ -9,6 +9,7 @@ import { awaitLateHandlers } from '../pool/late-handlers.js';
 import type { LoadScenario } from '../../input/loading/load.js';
 import { loadOnce } from '../../input/loading/loaded-scenarios.js';
 import { rethrowWithSeed } from './rethrow-with-seed.js';
+import { refuseIdleClaims } from '../../../analysis/search/strategies/claims/idle-claims.js';
 import type { PlannedRun } from '../../../analysis/search/strategies/strategy.js';
 import { refuseIdleSettings } from '../../../harness/check/refuse-idle-settings.js';
 
@@ -35,6 +36,7 @@ export async function executeSeeds(
 ): Promise<SeedOutcome[]> {
   const one = await loadOnce(job.target, job.settings, load);
   refuseIdleSettings(one);
+  if (job.swarm) refuseIdleClaims(one);
   const bug = job.bug === undefined ? {} : { bug: job.bug };
   const outcomes: SeedOutcome[] = [];
   const now = host.now ?? (() => 0);

@@ -11,7 +11,7 @@ import {
   type EndingName,
   type Scenario,
 } from '../../../../harness/search-entry.js';
-import { askingRunningNodes, sparingVoters, type Victims } from '../additions/permanent-outage.js';
+import { askingRunningNodes, leavingGateway, sparingVoters, type Victims } from '../additions/permanent-outage.js';
 import type { ProfiledFrame } from '../profiled-frame.js';
 import { horizonOf } from '../horizon.js';
 import { losingMinority } from './losing-minority.js';
@@ -34,7 +34,10 @@ interface Ending {
 const ENDINGS: Readonly<Record<EndingName, Ending>> = {
   heal: { weight: () => 4, apply: ({ added, frame }) => ({ added, quiet: frame.end }) },
   idle: {
-    weight: (frame) => (!mayStopClients(frame) ? 0 : hasPositions(frame.scenario.protocol) ? 1.5 : 0.5),
+    weight({ scenario, end }) {
+      if (!mayStopClients(scenario) || descriptionOf(scenario).timeline.end > end) return 0;
+      return hasPositions(scenario.protocol) ? 1.5 : 0.5;
+    },
     apply: ({ added, frame: { end } }) => ({
       added: { ...added, clients: { ...added.clients, stop: end } },
       quiet: end,
@@ -68,7 +71,7 @@ function endingsOf({ swarm }: Scenario): readonly EndingName[] {
 /** Draws an ending. A walk heals if none of the scenario's endings applies to it. */
 export function withEnding(walk: Draft): EndedWalk & { readonly ending: EndingName } {
   const { frame } = walk;
-  const victims = drawVictims(frame);
+  const victims = leavingGateway(frame, drawVictims(frame));
   // A wiped node may already have used up the minority that the system can do without.
   const isWiped = walk.added.faults?.some(isWipe) === true;
   const possible = endingsOf(frame.scenario).filter((name) => !isWiped || name === 'heal' || name === 'idle');
@@ -78,9 +81,9 @@ export function withEnding(walk: Draft): EndedWalk & { readonly ending: EndingNa
 }
 
 /** A check such as "eventually a write succeeds" was written for clients that keep asking. */
-function mayStopClients({ scenario, end }: ProfiledFrame): boolean {
-  const { keepsLength, timeline, checksFinalState } = descriptionOf(scenario);
-  return !keepsLength && timeline.end <= end && !checksFinalState && scenario.availability === undefined;
+export function mayStopClients(scenario: Scenario): boolean {
+  const { keepsLength, checksFinalState } = descriptionOf(scenario);
+  return !keepsLength && !checksFinalState && scenario.availability === undefined;
 }
 
 /** A protocol may have a fixed quorum size, which a cluster that the fuzzer has shrunk reaches only with all its nodes. */
@@ -115,9 +118,4 @@ function withLastingFaults({ added, frame }: Draft, faults: readonly Fault[], qu
   const opening = drawn?.weights === undefined ? drawn : { ...drawn, until: quiet };
   const clients = askingRunningNodes(frame, opening);
   return { added: { ...added, faults, clients: { ...added.clients, ...clients } }, quiet };
-}
-
-/** Names an ending that a scenario asks for, in the lists of what was checked. */
-export function endingCheck(ending: string): string {
-  return `the ending ${ending}`;
 }

@@ -1,8 +1,8 @@
 // The ways in which a run continues after its faults. Each turns a draft into a proposal.
-import { descriptionOf, lengthFor, optional, patienceOf } from '../../../../harness/search-entry.js';
+import { descriptionOf, lengthFor, patienceOf } from '../../../../harness/search-entry.js';
 import { afterOwnTimeline, planOf } from '../plan-of.js';
 import type { PlanProposal } from '../proposal.js';
-import { endingCheck, withEnding } from './endings.js';
+import { withEnding } from './endings.js';
 import type { Draft } from './recipe.js';
 
 /** The run ends with its last fault, so only safety is checked. */
@@ -22,8 +22,7 @@ export function withItsEnding(draft: Draft): PlanProposal {
     ending === 'idle'
       ? planOf(scenario, { ...added, until: quiet + patienceOf(scenario) })
       : planOf(scenario, { ...added, ...lengthFor(scenario, quiet) }, earlyEnd);
-  const isAsked = scenario.swarm?.endings?.some((asked) => asked === ending) === true;
-  return { plan, checks: 'service', covers: isAsked ? [optional(endingCheck(ending), null)] : [] };
+  return { plan, checks: 'service' };
 }
 
 /** All faults heal, and all checks apply. The run ends once the system has recovered, unless a check needs the rest. */

@@ -18,7 +18,6 @@ import { neededNodes } from '../probes/needed-nodes.js';
 import { seedsOf } from '../seeds-of.js';
 import type { SearchContext, Strategy } from '../strategy.js';
 import { SEEDS_ON_REQUEST } from '../weights.js';
-import { endingCheck } from './endings.js';
 import { forSafety, toTheEnd } from './proposals.js';
 import { follow, type Recipe } from './recipe.js';
 import { RECIPES } from './recipes.js';
@@ -43,6 +42,7 @@ function walks(name: 'walk' | 'calm', firstOf: (context: SearchContext) => Recip
       if (descriptionOf(scenario).whyNoWalk !== null) return 0;
       return name === 'walk' && scenario.membership !== undefined ? SEEDS_ON_REQUEST.walk : seedsOf(name, scenario);
     },
+    obstacle: (scenario) => descriptionOf(scenario).whyNoWalk ?? undefined,
     *propose(context) {
       const { scenario, seed } = context;
       if (descriptionOf(scenario).whyNoWalk !== null) return;
@@ -74,17 +74,16 @@ function affordsTwoRuns(scenario: Scenario): boolean {
 
 const REFUSING_NODE = optional('refusals by a single node', 'a kind or a key counts as served if any node serves it');
 
-/** Lists the stalls that a scenario's endings cannot show. An ending that it asks for is unchecked until a walk has it. */
+/** Lists the stalls that a scenario's endings cannot show. */
 export function endingsCoverage(scenario: Scenario): CheckCoverage[] {
   const { swarm, progress } = scenario;
   const { whyNoWalk, hasEndings } = descriptionOf(scenario);
   const asked = swarm?.endings ?? [];
-  const untried = asked.map((ending) => optional(endingCheck(ending), 'no walk had it; see the page "Liveness"'));
   const omitted = LASTING_PARTITIONS.filter((ending) => !asked.includes(ending));
   const couldHaveThem = progress !== undefined && nodesOf(scenario).length >= FEW_NODES && hasEndings;
-  if (!couldHaveThem || whyNoWalk !== null) return untried;
+  if (!couldHaveThem || whyNoWalk !== null) return [];
   const partitions = optional('lasting partitions', `swarm.endings does not list ${omitted.join(' or ')}`);
-  return [...untried, ...(omitted.length > 0 ? [partitions] : []), REFUSING_NODE];
+  return [...(omitted.length > 0 ? [partitions] : []), REFUSING_NODE];
 }
 
 function sparedNodes(context: SearchContext): NotChecked[] {

@@ -16,9 +16,9 @@ import { RECIPES } from './recipes.js';
 /** One in this many seeds of `interrupt` stalls the disks instead. */
 const TURNS_PER_STALL = 6;
 
-export const chaos = timed('chaos', (context) => follow(RECIPES.chaos, context), hasCluster);
-export const pressure = timed('pressure', (context) => follow(RECIPES.pressure, context), mayVaryWorkload);
-export const overtake = timed('overtake', overtaking, mayOvertake);
+export const chaos = timed('chaos', (context) => follow(RECIPES.chaos, context), whyNoChaos);
+export const pressure = timed('pressure', (context) => follow(RECIPES.pressure, context), whyNoOtherLoad);
+export const overtake = timed('overtake', overtaking, whyNoOvertaking);
 export const sweep: Strategy = {
   ...timed('sweep', (context) => follow(RECIPES.sweep, context)),
   limits: limitsOfProbes,
@@ -26,41 +26,47 @@ export const sweep: Strategy = {
 export const repeat = timed('repeat', (context) => follow(RECIPES.repeat, context));
 export const outlast = timed('outlast', (context) => follow(RECIPES.outlast, context));
 export const barrier = timed('barrier', (context) => follow(RECIPES.barrier, context));
-export const interrupt = timed('interrupt', interrupting, hasFiles);
+export const interrupt = timed('interrupt', interrupting, whyNoFiles);
 
 function timed(
   name: keyof typeof SEEDS,
   plan: (context: SearchContext) => PlanProposal | null,
-  applies: (scenario: Scenario) => boolean = () => true,
+  obstacle: (scenario: Scenario) => string | undefined = () => undefined,
 ): Strategy {
   return {
     name,
-    weight: (scenario) => (applies(scenario) ? seedsOf(name, scenario) : 0),
+    obstacle,
+    weight: (scenario) => (obstacle(scenario) === undefined ? seedsOf(name, scenario) : 0),
     *propose(context) {
-      const proposal = applies(context.scenario) ? plan(context) : null;
+      const proposal = obstacle(context.scenario) === undefined ? plan(context) : null;
       if (proposal !== null) yield proposal;
     },
   };
 }
 
-function hasCluster(scenario: Scenario): boolean {
-  return clustersOf(scenario).length > 0;
+function whyNoChaos(scenario: Scenario): string | undefined {
+  if (clustersOf(scenario).length > 0) return undefined;
+  return 'it needs three peers that may crash or be partitioned, without groupSize or swarm.faultsMax';
 }
 
-function mayVaryWorkload(scenario: Scenario): boolean {
-  return !descriptionOf(scenario).keepsWorkload;
+function whyNoOtherLoad(scenario: Scenario): string | undefined {
+  if (!descriptionOf(scenario).keepsWorkload) return undefined;
+  return "it varies the workload, which the scenario's own faults, script or warm-up rely on";
 }
 
-function hasFiles(scenario: Scenario): boolean {
-  return runsLibrary(scenario) || nodeKindOf(scenario.protocol).hasProcesses === true;
+function whyNoFiles(scenario: Scenario): string | undefined {
+  const hasFiles = runsLibrary(scenario) || nodeKindOf(scenario.protocol).hasProcesses === true;
+  return hasFiles ? undefined : 'it needs the disk calls of programs';
 }
 
-function mayOvertake(scenario: Scenario): boolean {
+function whyNoOvertaking(scenario: Scenario): string | undefined {
   const { swarm, groupSize } = scenario;
-  if (!mayVaryWorkload(scenario) || swarm?.late === false || (swarm?.faultsMax ?? groupSize) !== undefined)
-    return false;
   const { families } = descriptionOf(scenario).faults;
-  return nodesOf(scenario).length > 1 && (families.includes('link') || families.includes('pause'));
+  if (swarm?.late === false) return 'it delays messages, which swarm.late denies';
+  if ((swarm?.faultsMax ?? groupSize) !== undefined) return 'it does not work with groupSize or swarm.faultsMax';
+  if (nodesOf(scenario).length < 2) return 'there is only one node';
+  if (!families.includes('link') && !families.includes('pause')) return 'it needs link or pause in swarm.families';
+  return whyNoOtherLoad(scenario);
 }
 
 /** Three turns in four go to the recipe that suits the system. Each recipe counts its own turns. */

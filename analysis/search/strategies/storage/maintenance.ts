@@ -13,7 +13,7 @@ export function maintenanceOf(scenario: Scenario): DrawFaults[] {
 }
 
 /** Wipes only one node, because a second one could lose the last copy before the first has been repaired. */
-function wipes(frame: Frame): Fault[] {
+export function wipes(frame: Frame): Fault[] {
   const { scenario, random, nodes, begin, end, timeout, roundTrip } = frame;
   const candidates = wipeableNodesOf(scenario).filter((node) => nodes.includes(node));
   if (candidates.length === 0) return [];
@@ -39,7 +39,7 @@ function messagesAcross({ random, allowed, nodes, begin, end, timeout, delayMax 
 }
 
 /** Upgrades some or all of the nodes in a random order, one at a time, and then perhaps rolls some of them back. */
-function rollingUpgrade({ scenario, random, nodes, begin, end }: Frame): Fault[] {
+export function rollingUpgrade({ scenario, random, nodes, begin, end }: Frame): Fault[] {
   const { nodes: selector, rollback = 'unfinished', ...version } = scenario.swarm!.upgrade!;
   const selected = selector === undefined ? serversOf(scenario) : [...(namedBy(scenario, selector) ?? [])];
   const order = random.shuffled(selected.filter((node) => nodes.includes(node)));

@@ -15,7 +15,7 @@ import { ambush, diskEpisodes } from './disk-episodes.js';
 /**
  * Draws the power failures and stalls of one run, and the disk on which they can lose, tear or reorder writes.
  *
- * @param trial an unclaimed fault that the run gets besides the required ones
+ * @param trial a fault that the run gets in any case, besides the required ones
  */
 export function storageFaults(
   frame: Frame,

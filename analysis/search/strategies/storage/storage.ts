@@ -42,6 +42,10 @@ export const storage: Strategy = {
     if (hasStorageFaults(scenario) || failsSyncs(scenario)) return seedsOf('storage', scenario);
     return maintenanceOf(scenario).length > 0 ? SEEDS_ON_REQUEST.storage : 0;
   },
+  obstacle(scenario) {
+    if (hasStorageFaults(scenario) || failsSyncs(scenario) || maintenanceOf(scenario).length > 0) return undefined;
+    return 'it needs handlers with onDisk, or a claim of wipes, of an upgrade or of failed syncs';
+  },
   *propose(context) {
     const trial = trialOf(context);
     const proposal = storageProposal(context, trial);
@@ -78,14 +82,19 @@ function trialOf({ scenario, turn }: SearchContext): TrialFault | undefined {
  * @param trial an unclaimed fault that the plan gets besides the required ones
  */
 export function storageProposal(context: SearchContext, trial: TrialFault | undefined): PlanProposal | null {
-  const recipe: Recipe = {
+  const recipe = storageRecipe((frame) => storageSchedule(frame, trial));
+  return follow(recipe, context, `storage ${context.seed}`);
+}
+
+/** Returns the recipe of a long run under a busy load, which gives the nodes data to lose. */
+export function storageRecipe(schedule: Recipe['schedule']): Recipe {
+  return {
     frame: [fewerNodes, byReactions, muchOfTheRun],
-    schedule: (frame) => storageSchedule(frame, trial),
+    schedule,
     load: LOADS.busy,
     additions: [conditions],
     ending: withFixedEndInTrials,
   };
-  return follow(recipe, context, `storage ${context.seed}`);
 }
 
 function storageSchedule(frame: ProfiledFrame, trial: TrialFault | undefined): Schedule | null {

@@ -1,6 +1,6 @@
 import { isEndless } from '../../../../engine/faults/fault.js';
 import { targetOf, targeted } from '../../../../engine/faults/target-key.js';
-import { UsageError, type Fault, type Micros, type NotChecked } from '../../../../engine/index.js';
+import type { Fault, Micros, NotChecked } from '../../../../engine/index.js';
 import { protocolOfNode } from '../../../../engine/layout/parts-of.js';
 import { twinName } from '../../../../engine/layout/twin-names.js';
 import { selectorOf } from '../../../../engine/selectors/node-selector.js';
@@ -29,6 +29,7 @@ const LIMIT = {
   check: 'forged or malformed messages',
   reason: 'twins send only what the protocol itself can; test these with lie',
 };
+const NO_TRAITORS = 'it needs a node that may be Byzantine (set swarm.byzantine to 1)';
 const SAME_INPUTS = 'there are no requests, and each twin has the options of its original';
 
 /**
@@ -39,6 +40,7 @@ export const twins = {
   name: 'twins',
   plan: twinsPlan,
   weight: (scenario) => (clustersOf(scenario).length > 0 ? seedsOf('twins', scenario) : 0),
+  obstacle: (scenario) => (clustersOf(scenario).length > 0 ? undefined : NO_TRAITORS),
   *propose({ scenario, seed }) {
     const plan = twinsPlan(scenario, seed);
     if (plan.added.faults?.some((fault) => fault.do === 'twin') === true) yield { plan };
@@ -59,8 +61,6 @@ function clustersOf(scenario: Scenario): ByzantineLimit[] {
 
 /** Takes the workload and the settings from the seed's dense plan, and in some seeds its faults too. */
 function twinsPlan(written: Scenario, seed: string): SwarmPlan {
-  if (clustersOf(written).length === 0)
-    throw new UsageError('twins', 'the strategy twins needs a node that may be Byzantine', 'set swarm.byzantine to 1');
   const random = new PlanRandom(`twins ${seed}`);
   const dense = densePlan(written, seed);
   const scenario = withEnvironment(written, dense.added);

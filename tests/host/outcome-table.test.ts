@@ -86,6 +86,7 @@ const JUDGES = {
 
 type JudgeName = keyof typeof JUDGES;
 const CAMPAIGNS: JudgeName[] = ['fuzz', 'merge', 'expectNoFailure'];
+const CHOSEN_RUNS: JudgeName[] = ['expectHolds', 'expectNoFailure with a list'];
 const ALL = Object.keys(JUDGES) as JudgeName[];
 
 const AS_WRITTEN = "swarm: { strategies: 'as-written' },";
@@ -123,7 +124,7 @@ const REASONS: readonly Reason[] = [
   {
     reason: 'an entry of network.links matches no node',
     source: (hasGap) => ({
-      more: `${natural()} roles: ['leader', 'follower'], role: () => 'follower',`,
+      more: `${natural()} roles: ['leader', 'follower'], role: () => ({ name: 'follower' }),`,
       world: `${AS_WRITTEN} network: { links: [{ from: '${hasGap ? 'leader' : 'follower'}', loss: 0.1 }] }`,
     }),
     judges: ALL,
@@ -132,9 +133,9 @@ const REASONS: readonly Reason[] = [
     reason: 'history: measured removes a check',
     source: (hasGap) => ({
       more: natural(),
-      world: `${AS_WRITTEN} history: 'measured', properties: [{ never: 'lost' }],
+      world: `${AS_WRITTEN} history: 'measured', properties: [{ property: 'eventually', holds: 'ready' }],
         notChecked: ${hasGap ? '{}' : "{ history: 'too long' }"}`,
-      onMessage: "if (++node.durable.seen < 0) node.mark('lost');",
+      onMessage: "if (++node.durable.seen === 5) node.mark('ready');",
     }),
     // `verify` makes no check of the history, with or without one.
     judges: ALL.filter((name) => name !== 'verify'),
@@ -150,7 +151,9 @@ const REASONS: readonly Reason[] = [
       more: natural(`isRequired: true, vacuous: () => ${hasGap ? "'no count changed'" : 'null'}`),
       world: AS_WRITTEN,
     }),
-    judges: ALL.filter((name) => name !== 'verify' && name !== 'expectNoFailure with a list'),
+    // A run that a test has chosen need not exercise every check.
+    judges: ALL.filter((name) => name !== 'verify' && !CHOSEN_RUNS.includes(name)),
+    lenient: CHOSEN_RUNS,
   },
   {
     reason: 'nothing is checked',
@@ -173,7 +176,7 @@ const REASONS: readonly Reason[] = [
   {
     reason: 'a claim never takes effect',
     source: (hasGap) => ({
-      more: `${natural()} onDisk() {},`,
+      more: `${natural()} onDisk: { synced() {}, failed() {} },`,
       onMessage: `node.durable.seen++; ${hasGap ? '' : 'node.sync();'}`,
       world: 'swarm: { tolerates: { failedSyncs: true }, permanent: false }',
     }),

@@ -1,7 +1,7 @@
 import { PROBE_SEED, type Scenario } from '../../../harness/search-entry.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 import { planOf } from '../strategies/plan-of.js';
-import { type SeedAssignment, FOLLOW_UPS, strategyOf } from '../strategies/portfolio.js';
+import { FOLLOW_UPS, strategyOf } from '../strategies/portfolio.js';
 import { STORED_PLAN, storedFailure } from '../strategies/stored-plan.js';
 import type { FuzzOptions } from './fuzz-options.js';
 import { judgeSeed } from './judge-seed.js';
@@ -9,6 +9,7 @@ import { withLimitsOfScenario } from './scenario-limits.js';
 import { searchSeed } from './search-seed.js';
 import { SeedLedger } from './seed-ledger.js';
 import { summarizeSeed, type SeedOutcome } from './seed-outcome.js';
+import { dueClaims } from '../strategies/claims/claim-searches.js';
 
 export type { FuzzOptions, SeedOutcome };
 
@@ -23,10 +24,10 @@ const PROFILING_RUN = 'profiling-run';
  * original violation.
  */
 export function fuzzSeed(scenario: Scenario, seed: string, options: FuzzOptions): SeedOutcome {
-  const assignment = options.assignment ?? strategyOf(scenario, seed);
-  const followsFromSeed = assignment.strategy.plan !== undefined;
+  const { strategy } = options.assignment ?? strategyOf(scenario, seed);
+  const followsFromSeed = strategy.plan !== undefined && dueClaims(scenario, seed).length === 0;
   const ledger = new SeedLedger(scenario, seed, options, followsFromSeed ? undefined : options.onRun);
-  const outcome = outcomeOfStoredPlan(ledger) ?? outcomeOfSearch(ledger, assignment);
+  const outcome = outcomeOfStoredPlan(ledger) ?? outcomeOfSearch(ledger);
   return withLimitsOfScenario({ ...outcome, reach: ledger.reach.reach() }, ledger);
 }
 
@@ -37,19 +38,18 @@ function outcomeOfStoredPlan(ledger: SeedLedger): SeedOutcome | undefined {
   options.onRun?.(options.stored);
   const run = storedFailure(scenario, options.stored, handlers.host);
   if (!run) return undefined;
-  const outcome = summarizeSeed({ plan: planOf(scenario, run.added), run }, ledger);
+  const outcome = summarizeSeed({ attempt: { plan: planOf(scenario, run.added), run } }, ledger);
   return withReproFields({ ...outcome, seed, strategy: STORED_PLAN }, { fuzzed: true });
 }
 
-function outcomeOfSearch(ledger: SeedLedger, assignment: SeedAssignment): SeedOutcome {
-  const { strategy, attempt: found } = searchSeed(ledger, assignment);
-  const attempt = judgeSeed(found, ledger);
+function outcomeOfSearch(ledger: SeedLedger): SeedOutcome {
+  const { strategy, ...found } = searchSeed(ledger);
+  const { attempt, sum } = judgeSeed(found, ledger);
   // The other plans check only safety, and leave no time to recover.
-  const hasRecovery =
-    ledger.sum === undefined && !FOLLOW_UPS.includes(strategy) && attempt?.run.added.explored === undefined;
+  const hasRecovery = sum === undefined && !FOLLOW_UPS.includes(strategy) && attempt?.run.added.explored === undefined;
   const isOfProbe = attempt?.run.seed === PROBE_SEED && ledger.seed !== PROBE_SEED;
   const origin = { seed: ledger.seed, strategy: isOfProbe ? PROFILING_RUN : strategy.name };
-  const outcome = { ...summarizeSeed(attempt, ledger), ...origin };
+  const outcome = { ...summarizeSeed({ attempt, sum }, ledger), ...origin };
   return withReproFields(outcome, { ...(hasRecovery && { fuzzed: true }), ...(isOfProbe && { origin }) });
 }
 

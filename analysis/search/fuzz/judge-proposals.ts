@@ -14,12 +14,11 @@ import {
 import { comparedModes, DETERMINISM } from '../../diagnosis/repro/determinism.js';
 import { planOf } from '../strategies/plan-of.js';
 import { usualRefusals } from '../strategies/probes/usual-refusals.js';
-import type { PlanProposal, SteeredProposal } from '../strategies/proposal.js';
+import type { PlanProposal, RunSum, SeedResult, SteeredProposal } from '../strategies/proposal.js';
 import { addedMarks, bestCoverage } from '../strategies/short-runs.js';
 import type { SearchContext, Strategy } from '../strategies/strategy.js';
 import { faultOutcome, FaultTally } from './fault-tally.js';
 import type { AttemptOptions } from './run-plan.js';
-import type { RunSum } from './seed-ledger.js';
 
 /** Runs a plan, and returns the answer of `judgePlan`. The options are a `PURPOSE`, if it is no ordinary search. */
 export type PlanJudge = (plan: SwarmPlan, options?: AttemptOptions) => Attempt;
@@ -36,9 +35,11 @@ interface PassedProposal extends Attempt {
 
 /**
  * Makes the runs that a strategy proposes for one seed, up to the first that decides the seed. If all pass, the result is
- * the run with all checks. Without such a run, the ledger gets the sum of the short ones.
+ * the run with all checks. Without one, it is the sum of the short runs.
+ *
+ * @returns undefined if the strategy has nothing to try
  */
-export function judgeProposals(strategy: Strategy, context: SearchContext, judge: PlanJudge): Attempt | undefined {
+export function judgeProposals(strategy: Strategy, context: SearchContext, judge: PlanJudge): SeedResult | undefined {
   const proposals = strategy.propose(context);
   const passed: PassedProposal[] = [];
   let next = proposals.next();
@@ -48,16 +49,17 @@ export function judgeProposals(strategy: Strategy, context: SearchContext, judge
     const { attempt, isDecisive } = isSteered
       ? judgeSteered(proposal, context)
       : judgeProposal(proposal, context, judge);
-    if (isDecisive && isSteered) context.ledger.sum = { coverage: attempt.run.coverage, totals: proposal.totals };
-    if (isDecisive) return attempt;
+    if (isDecisive)
+      return { attempt, sum: isSteered ? { coverage: attempt.run.coverage, totals: proposal.totals } : undefined };
     if (!isSteered && proposal.isExtra !== true) passed.push({ ...attempt, proposal });
     next = proposals.next(attempt);
   }
   if (passed.length === 0) return next.value ?? undefined;
   const limits = strategy.limits?.(context) ?? [];
   const whole = passed.find(({ proposal: { checks = 'all' } }) => checks === 'all');
-  if (whole === undefined) context.ledger.sum = sumOf(context.scenario, passed, limits);
-  return whole && withLimits(whole, limits);
+  return whole === undefined
+    ? { sum: sumOf(context.scenario, passed, limits) }
+    : { attempt: withLimits(whole, limits) };
 }
 
 function judgeProposal(proposal: PlanProposal, context: SearchContext, judge: PlanJudge): JudgedProposal {
@@ -121,13 +123,12 @@ function sumOf(scenario: Scenario, passed: readonly PassedProposal[], limits: re
     const checks = run.verdict === 'ok' ? run.coverage : [];
     return proposal.checks === 'safety' ? checks.filter(({ check }) => !isAboutService(check)) : checks;
   });
-  const covered = passed.flatMap(({ proposal }) => proposal.covers ?? []);
   const undecided = passed.flatMap(({ run }) =>
     run.verdict === 'undecided' ? { check: 'the safety of some walks', reason: run.undecided } : [],
   );
   return {
     warned: passed.find(({ run }) => run.warnings.length > 0)?.run,
-    coverage: bestCoverage([...meant, ...covered, ...undecided, ...limits]),
+    coverage: bestCoverage([...meant, ...undecided, ...limits]),
     totals: {
       events: results.reduce((sum, { events }) => sum + events, 0),
       digest: results.at(-1)!.digest,

@@ -7,24 +7,21 @@ import {
 } from '../../../harness/search-entry.js';
 import { comparedModes } from '../../diagnosis/repro/determinism.js';
 import type { SeedLedger } from './seed-ledger.js';
+import type { SeedResult } from '../strategies/proposal.js';
 
 /**
- * Returns the attempt that decides a seed, given the one that its search has found. A run that did not pass is repeated
+ * Returns the result of a seed, given the one that its search has found. A run that did not pass is repeated
  * at full length, and a failure in recorded mode too. A failure of any other run takes precedence over a pass.
  */
-export function judgeSeed(found: Attempt | undefined, ledger: SeedLedger): Attempt | undefined {
+export function judgeSeed(found: SeedResult, ledger: SeedLedger): SeedResult {
   const judge = (plan: SwarmPlan): Attempt => ledger.judge(plan, (judged) => ledger.run(judged, PURPOSE.verdict));
   // A run that stopped before its early end could come is the same at full length.
   const isFinal = ({ plan, run }: Attempt): boolean =>
     ledger.searchesOnline && run.result.virtualTime < (plan.endOnRecoveryFrom ?? Infinity);
-  const isWholeRun = found !== undefined && ledger.sum === undefined;
-  const attempt = isWholeRun ? withoutEarlyEnd(found, judge, isFinal) : found;
-  const failure = ledger.failureBeside(attempt);
-  if (failure !== undefined) {
-    ledger.sum = undefined;
-    return failure;
-  }
-  return isWholeRun ? inBothModes(attempt!, ledger) : attempt;
+  const whole = found.sum === undefined ? withoutEarlyEnd(found.attempt!, judge, isFinal) : undefined;
+  const failure = ledger.failureBeside(whole ?? found.attempt);
+  if (failure !== undefined) return { attempt: failure };
+  return whole === undefined ? found : { attempt: inBothModes(whole, ledger) };
 }
 
 function inBothModes({ plan, run }: Attempt, ledger: SeedLedger): Attempt {

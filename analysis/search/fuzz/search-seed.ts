@@ -1,26 +1,28 @@
 import { definedFields } from '../../../base/maps.js';
-import { hasSafetyTrial, type Attempt, type ScenarioRun, type SwarmPlan } from '../../../harness/search-entry.js';
-import { FOLLOW_UPS, strategyOf, type SeedAssignment } from '../strategies/portfolio.js';
+import { hasSafetyTrial, type ScenarioRun, type SwarmPlan } from '../../../harness/search-entry.js';
+import { FOLLOW_UPS, strategyOf } from '../strategies/portfolio.js';
 import { dense } from '../strategies/strategies.js';
 import type { SearchContext, Strategy } from '../strategies/strategy.js';
 import { judgeProposals, type PlanJudge } from './judge-proposals.js';
 import type { AttemptOptions } from './run-plan.js';
 import { SeedLedger } from './seed-ledger.js';
 import { SymptomSamples } from './symptom-samples.js';
+import { claimSearches, dueClaims } from '../strategies/claims/claim-searches.js';
+import type { SeedResult } from '../strategies/proposal.js';
 
-/** The strategy that has decided a seed, and the run that represents the seed. Without one, the ledger has a sum. */
-interface SeedSearch {
+/** The result of a seed, with the strategy that has decided it. */
+interface SeedSearch extends SeedResult {
   readonly strategy: Strategy;
-  readonly attempt: Attempt | undefined;
 }
 
 /**
- * Runs the seed's strategy and, if that passes, the follow-ups.
+ * Runs the seed's strategy and, if that passes, the follow-ups and the searches for the claims that are due.
  *
  * @param isSample true if another seed repeats this one, to learn whether a hang lasts
  */
-export function searchSeed(ledger: SeedLedger, { strategy, turn }: SeedAssignment, isSample = false): SeedSearch {
+export function searchSeed(ledger: SeedLedger, isSample = false): SeedSearch {
   const { scenario, seed, options, reach, announce } = ledger;
+  const { strategy, turn } = options.assignment ?? strategyOf(scenario, seed);
   const samples = new SymptomSamples(scenario, options.bug, seed);
   const run = (plan: SwarmPlan, purpose: AttemptOptions, countsForReach: boolean): ScenarioRun => {
     const lasting = { ...samples.lasting((sampleSeed) => runSample(ledger, sampleSeed, plan)), isSample };
@@ -49,24 +51,47 @@ export function searchSeed(ledger: SeedLedger, { strategy, turn }: SeedAssignmen
       return options.announcesSteps === true ? announce : undefined;
     },
   };
-  const own = searchWith(strategy, context, judgeWith(true));
-  if (own !== undefined) reach.takeStrategy(strategy.name);
-  const first = own ?? searchWith(dense, context, judgeWith(true))!;
+  const first = searchAsClaimed(strategy, context, judgeWith(true)) ?? searchWith(dense, context, judgeWith(true))!;
   // A follow-up heeds only some of the checks, so its runs do not count towards the reach.
   const found = followUp(first, context, judgeWith(false)) ?? first;
   // Only the runs that every campaign makes for this seed are a sample.
   if (options.warnings !== false && options.assignment === undefined) samples.finish();
-  return found;
+  return hasFailed(found) ? found : (failureUnderClaim(context, judgeWith(true)) ?? found);
 }
 
 /** Returns undefined if the strategy has nothing to try. */
 function searchWith(strategy: Strategy, context: SearchContext, judge: PlanJudge): SeedSearch | undefined {
-  const attempt = judgeProposals(strategy, context, judge);
-  return (attempt ?? context.ledger.sum) && { strategy, attempt };
+  const result = judgeProposals(strategy, context, judge);
+  return result && { ...result, strategy };
 }
 
-function followUp({ attempt: passed }: SeedSearch, context: SearchContext, judge: PlanJudge): SeedSearch | undefined {
-  if (passed?.run.verdict !== 'ok' || context.ledger.sum !== undefined) return undefined;
+/** A scenario may claim the strategy, which then counts as tried if it had anything to try. */
+function searchAsClaimed(strategy: Strategy, context: SearchContext, judge: PlanJudge): SeedSearch | undefined {
+  const found = searchWith(strategy, context, judge);
+  if (found !== undefined) context.reach.takeStrategy(strategy.name);
+  return found;
+}
+
+function failureUnderClaim(context: SearchContext, judge: PlanJudge): SeedSearch | undefined {
+  const { scenario, seed, ledger } = context;
+  const claims = ledger.options.assignment === undefined ? dueClaims(scenario, seed) : [];
+  for (const [strategy, ofAttempt] of claimSearches(claims, context)) {
+    const found = searchAsClaimed(strategy, ofAttempt, judge);
+    if (found !== undefined && hasFailed(found)) return found;
+  }
+  return undefined;
+}
+
+function hasFailed({ attempt }: SeedResult): boolean {
+  return attempt?.run.verdict === 'violation';
+}
+
+function followUp(
+  { attempt: passed, sum }: SeedSearch,
+  context: SearchContext,
+  judge: PlanJudge,
+): SeedSearch | undefined {
+  if (passed?.run.verdict !== 'ok' || sum !== undefined) return undefined;
   // Nobody judges the run of a follow-up, so it must have no fault that is on trial.
   if (hasSafetyTrial(context.scenario, passed.plan)) return undefined;
   for (const strategy of FOLLOW_UPS) {
@@ -81,7 +106,7 @@ function runSample(ledger: SeedLedger, seed: string, interrupted: SwarmPlan): vo
   const { scenario, options } = ledger;
   const shared = definedFields(options, ['bug', 'host', 'onRun', 'announcesSteps', 'hung']);
   const sample = new SeedLedger(scenario, seed, { ...shared, settings: options.settings }, options.onRun);
-  const { entries } = sample.entriesOf(() => searchSeed(sample, strategyOf(scenario, seed), true));
+  const { entries } = sample.entriesOf(() => searchSeed(sample, true));
   // The sample's own seed reports a violation that recurs.
   for (const entry of entries) ledger.record({ ...entry, ifRecurring: 'cleared' });
   options.onRun?.({ ...interrupted.added, seed: ledger.seed });

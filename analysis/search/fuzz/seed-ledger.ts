@@ -9,19 +9,16 @@ import {
   unrepeated,
   violates,
   type Attempt,
-  type CheckCoverage,
   type Scenario,
   type ScenarioRun,
-  type Settings,
   type SwarmPlan,
 } from '../../../harness/search-entry.js';
 import { profileOf } from '../strategies/probes/profile-of.js';
-import type { SeedTotals } from '../strategies/proposal.js';
 import type { FuzzOptions } from './fuzz-options.js';
 import { HandlerCoverage } from './missed.js';
-import type { RequestMatrix } from './request-matrix.js';
 import { canCheckOnline, runPlan, violationOfPlan, type PlanOptions } from './run-plan.js';
 import { runProbe } from './run-probe.js';
+import { ruledOutClaims } from '../strategies/claims/idle-claims.js';
 
 /** A violation in any run of a seed. */
 export interface LedgerEntry extends Attempt {
@@ -35,17 +32,6 @@ export interface LedgerEntry extends Attempt {
   readonly ifRecurring: 'failure' | 'question' | 'warning' | 'cleared';
 }
 
-/** The sum of a seed's short or steered runs, none of which shows all that the seed has covered. */
-export interface RunSum {
-  readonly coverage: readonly CheckCoverage[];
-  /** If a run represents the seed, only the faults of these totals count. */
-  readonly totals?: SeedTotals;
-  /** A passing run whose warnings the seed reports. */
-  readonly warned?: ScenarioRun | undefined;
-  /** Returns the seed's part of the request matrix, whose repros record the settings. */
-  readonly matrix?: (settings: Settings) => RequestMatrix;
-}
-
 /** Makes the runs of one seed, and records their violations and questions. A caller that discards a run loses neither. */
 export class SeedLedger {
   readonly reach: ReachRecord;
@@ -54,8 +40,6 @@ export class SeedLedger {
   readonly isOnline: boolean;
   /** Nearly all runs pass, and one check at the end is faster. Only programs are so slow that stopping early pays. */
   readonly searchesOnline: boolean;
-  /** Set by a strategy whose seed consists of several runs. No follow-up comes after those. */
-  sum: RunSum | undefined;
   /** The first run that had a question. */
   asking: ScenarioRun | undefined;
   private readonly entries: LedgerEntry[] = [];
@@ -67,7 +51,7 @@ export class SeedLedger {
     readonly options: FuzzOptions,
     readonly announce?: FuzzOptions['onRun'],
   ) {
-    this.reach = new ReachRecord(scenario);
+    this.reach = new ReachRecord(scenario, ruledOutClaims(scenario));
     this.handlers = new HandlerCoverage(options.host);
     this.isOnline = canCheckOnline(scenario, options.bug);
     this.searchesOnline = this.isOnline && nodeKindOf(scenario.protocol).isCostly === true;

@@ -17,7 +17,8 @@ import { faultOutcome, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
 import type { Missed } from './missed.js';
 import type { RequestMatrix } from './request-matrix.js';
 import { warningsOfSeed, type WarnedRuns } from './warned-runs.js';
-import type { RunSum, SeedLedger } from './seed-ledger.js';
+import type { SeedLedger } from './seed-ledger.js';
+import type { RunSum, SeedResult } from '../strategies/proposal.js';
 
 /**
  * The outcome of running one seed. It holds only a summary of the run, because a campaign may run a very large number
@@ -75,9 +76,9 @@ const KILLED = {
   isRequired: false,
 };
 
-/** Summarizes a seed from the run that represents it, if there is one, and from the records of its other runs. */
-export function summarizeSeed(attempt: Attempt | undefined, ledger: SeedLedger): SeedOutcome {
-  const { sum, seed, options } = ledger;
+/** Summarizes a seed from the runs that represent it, and from the ledger's records of the others. */
+export function summarizeSeed({ attempt, sum }: SeedResult, ledger: SeedLedger): SeedOutcome {
+  const { seed, options } = ledger;
   const own = attempt === undefined ? summaryOfSum(sum!, ledger) : summaryOfAttempt(attempt, ledger);
   const outcome = {
     ...own,

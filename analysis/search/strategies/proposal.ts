@@ -1,6 +1,15 @@
 import type { RecordedViolation, RunResult } from '../../../engine/index.js';
-import type { CheckCoverage, RunOptions, Scenario, SwarmPlan } from '../../../harness/search-entry.js';
+import type {
+  Attempt,
+  CheckCoverage,
+  ScenarioRun,
+  Settings,
+  RunOptions,
+  Scenario,
+  SwarmPlan,
+} from '../../../harness/search-entry.js';
 import type { FaultOutcome } from '../fuzz/fault-tally.js';
+import type { RequestMatrix } from '../fuzz/request-matrix.js';
 
 /** A run that a strategy asks for. `judgeProposals` makes it, and decides what it means. */
 export type Proposal = PlanProposal | SteeredProposal;
@@ -20,8 +29,6 @@ export interface PlanProposal {
   readonly isExtra?: true;
   /** With `safety`, returns the same faults with time to recover. A corrected system passes that plan in full. */
   readonly withRecovery?: () => SwarmPlan;
-  /** The entries of `checked` that the run adds if it passes. */
-  readonly covers?: readonly CheckCoverage[];
 }
 
 /** A run that a strategy has decided step by step, and in which it has seen a violation or a broken rule. */
@@ -42,4 +49,22 @@ export interface SteeredProposal {
 /** A seed's contribution to the totals of its campaign. */
 export interface SeedTotals extends Pick<RunResult, 'events' | 'digest' | 'marks'> {
   readonly faults: FaultOutcome;
+}
+
+/** The runs that represent a seed: one run, the sum of several, or a sum with its worst run. */
+export interface SeedResult {
+  readonly attempt?: Attempt | undefined;
+  /** No follow-up comes after a sum. */
+  readonly sum?: RunSum | undefined;
+}
+
+/** The sum of a seed's short or steered runs, none of which shows all that the seed has covered. */
+export interface RunSum {
+  readonly coverage: readonly CheckCoverage[];
+  /** If a run represents the seed, only the faults of these totals count. */
+  readonly totals?: SeedTotals;
+  /** A passing run whose warnings the seed reports. */
+  readonly warned?: ScenarioRun | undefined;
+  /** Returns the seed's part of the request matrix, whose repros record the settings. */
+  readonly matrix?: (settings: Settings) => RequestMatrix;
 }

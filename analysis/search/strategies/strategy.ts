@@ -1,6 +1,6 @@
 import type { HostServices, NotChecked } from '../../../engine/index.js';
 import type { Added, Attempt, ReachRecord, RunPlan, Scenario, SwarmPlan } from '../../../harness/search-entry.js';
-import type { Proposal } from './proposal.js';
+import type { Proposal, SeedResult } from './proposal.js';
 import type { SeedLedger } from '../fuzz/seed-ledger.js';
 
 /**
@@ -21,16 +21,18 @@ export interface Strategy {
    * and is called after every search that passed.
    */
   weight?(scenario: Scenario): number;
+  /** Returns the reason why the strategy has nothing to try in a scenario, if that is certain without a run. */
+  obstacle?(scenario: Scenario): string | undefined;
   /**
    * Yields the runs of a seed, and receives each one that has not decided the seed. A strategy that steers its own runs
-   * gives their sum to the ledger, and returns the worst one, if any. If a strategy has nothing to try, the seed gets the plan of `dense`.
+   * returns their sum. If a strategy has nothing to try, the seed gets the plan of `dense`.
    */
   propose(context: SearchContext): Proposals;
   /** Lists what the runs of a seed that has passed could not show. */
   limits?(context: SearchContext): readonly NotChecked[];
 }
 
-export type Proposals = Generator<Proposal, Attempt | void, Attempt>;
+export type Proposals = Generator<Proposal, SeedResult | void, Attempt>;
 
 export interface SearchContext {
   readonly scenario: Scenario;

@@ -1,7 +1,5 @@
 import { expect, it } from 'vitest';
-import { notCheckedIn } from '../../../harness/check/coverage.js';
 import { ignoredFields } from '../../../harness/check/ignored-fields.js';
-import { untestedAim } from '../../../harness/verdict/untested-aim.js';
 import { defineScenario, runScenario } from '../../../harness/index.js';
 import { notesOf } from '../../../harness/run/notes.js';
 import { withPlan } from '../../../harness/run/plan.js';
@@ -15,7 +13,7 @@ const protocol = probe({
 const clients = { count: 1, operations: [{ request: 'ask' }] };
 const scenarioWith = (fields) =>
   defineScenario({ name: 'a', summary: 'A.', protocol, nodes: 2, until: '1s', clients, ...fields });
-const headlineOf = (scenario) => untestedAim(notCheckedIn(runScenario(scenario, { seed: '1' }).coverage), 'run');
+const headlineOf = (scenario) => runScenario(scenario, { seed: '1' }).whyUndecided ?? undefined;
 const RESTART = { do: 'restart', target: 'n1', at: '100ms', for: '300ms' };
 const LOSING_CRASH = { do: 'crash', target: 'n1', at: 0, unsynced: 'lost' };
 
@@ -43,7 +41,7 @@ it.each([
   const scenario = scenarioWith({ faults: [{ ...fault, at: '100ms' }] });
   const check = `fault 1 (${fault.do})`;
   expect(headlineOf(scenario)).toBe(`${check} has no effect`);
-  expect(ignoredFields(scenario)).toEqual([{ check, reason: `it has no effect: ${reason}` }]);
+  expect(ignoredFields(scenario)).toEqual([{ check, reason: `it has no effect: ${reason}`, code: 'no-effect' }]);
 });
 
 it.each([

@@ -133,7 +133,7 @@ const REASONS: readonly Reason[] = [
     reason: 'history: measured removes a check',
     source: (hasGap) => ({
       more: natural(),
-      world: `${AS_WRITTEN} history: 'measured', properties: [{ property: 'eventually', holds: 'ready' }],
+      world: `${AS_WRITTEN} history: 'measured', properties: [{ property: 'eventually', holds: { happened: 'ready' } }],
         notChecked: ${hasGap ? '{}' : "{ history: 'too long' }"}`,
       onMessage: "if (++node.durable.seen === 5) node.mark('ready');",
     }),

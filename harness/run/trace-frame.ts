@@ -94,18 +94,15 @@ export function traceFooter(run: ScenarioRun): TraceFooter {
 export function readShownTrace(lines: Iterable<string>): TraceFile {
   const trace = readTrace(lines);
   const { header, footer } = trace;
-  // The file may have been edited.
-  const listed = Array.isArray(footer.notChecked) && {
-    notChecked: withCodes(footer.notChecked.filter(Boolean), header),
-  };
-  return { ...trace, footer: withWhyUndecided({ ...footer, ...listed }) };
+  const notChecked = withCodes(footer.notChecked, header);
+  return { ...trace, footer: withWhyUndecided({ ...footer, ...definedFields({ notChecked }) }) };
 }
 
 /** A page lets its user remove the expected violation, so a run that lacks it counts as passing. */
 function withWhyUndecided(footer: TraceFooter): TraceFooter {
-  const { verdict, notChecked, questions } = footer;
+  const { verdict, notChecked = [], questions } = footer;
   if (verdict !== 'ok') return footer;
-  const checks = Array.isArray(notChecked) ? totalsOfGaps(notChecked) : [];
+  const checks = totalsOfGaps(notChecked);
   const evidence = { ...evidenceOf(questions !== undefined && gapFinding('question')), checks };
   return { ...footer, ...definedFields(outcomeFields(outcomeOf(evidence, ONE_RUN)), ['whyUndecided']) };
 }

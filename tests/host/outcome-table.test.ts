@@ -1,9 +1,10 @@
 // Every reason for ? against everything that judges. Each reason has a twin that differs in one line, and must get ✓.
 
-import { globSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { shownVerdict } from '../../analysis/report/model/shown-verdict.js';
 import { plainSeed } from '../../analysis/search/fuzz/plain-seed.js';
+import { readShownTrace } from '../../harness/run/trace-frame.js';
 import { runScenario, traceFooter, type Scenario } from '../../harness/index.js';
 import { loadScenario } from '../../host/api/node.js';
 import { expectHolds, expectNoFailure } from '../../host/api/testing.js';
@@ -95,6 +96,13 @@ const natural = (
 ): string => `invariants: [{ name: 'Natural', says: 'No count is negative.', memory: () => null,
   afterStep: (_, { durable }) => (durable.seen < 0 ? 'negative' : null), ${more} }],`;
 
+/** The claim passes the test before a campaign, but a protocol that never syncs gives it nothing to fail. */
+const claimingFailedSyncs = (hasGap: boolean) => ({
+  more: `${natural()} onDisk: { synced() {}, failed() {} },`,
+  onMessage: `node.durable.seen++; ${hasGap ? '' : 'node.sync();'}`,
+  world: 'swarm: { tolerates: { failedSyncs: true }, permanent: false }',
+});
+
 interface Reason {
   readonly reason: string;
   /** Returns the scenario with the gap, or its twin. */
@@ -133,7 +141,7 @@ const REASONS: readonly Reason[] = [
     reason: 'history: measured removes a check',
     source: (hasGap) => ({
       more: natural(),
-      world: `${AS_WRITTEN} history: 'measured', properties: [{ property: 'eventually', holds: { happened: 'ready' } }],
+      world: `${AS_WRITTEN} history: 'measured', properties: [{ property: 'eventually', holds: { mark: 'ready' }, within: '150ms' }],
         notChecked: ${hasGap ? '{}' : "{ history: 'too long' }"}`,
       onMessage: "if (++node.durable.seen === 5) node.mark('ready');",
     }),
@@ -175,11 +183,7 @@ const REASONS: readonly Reason[] = [
   },
   {
     reason: 'a claim never takes effect',
-    source: (hasGap) => ({
-      more: `${natural()} onDisk: { synced() {}, failed() {} },`,
-      onMessage: `node.durable.seen++; ${hasGap ? '' : 'node.sync();'}`,
-      world: 'swarm: { tolerates: { failedSyncs: true }, permanent: false }',
-    }),
+    source: claimingFailedSyncs,
     judges: CAMPAIGNS,
     lenient: ['run', 'run --seeds', 'runScenario', 'expectNoFailure with a list'],
   },
@@ -220,4 +224,41 @@ it('ignores the wording of a reason or a name that the user has chosen', async (
     .replace('[', `[${idle.join(', ')}, `);
   const file = written({ more, world: `${AS_WRITTEN} notChecked: { disks: 'it has no effect: none is used' }` });
   expect(await signsOf(file, ALL)).toEqual(all(ALL, '✓'));
+});
+
+it.each([
+  'run FILE',
+  'run FILE --seeds 2',
+  'fuzz FILE --runs 19',
+  'fuzz FILE --runs 20 --shard 1/2',
+  'fuzz FILE --runs 20 --set swarm.strategies=as-written',
+])('%s passes, and names the untried claim', async (line) => {
+  const { status, stdout } = await place.run([
+    ...line.replace('FILE', written(claimingFailedSyncs(true))).split(' '),
+    '--json',
+  ]);
+  const { notChecked, assumes = [] } = JSON.parse(stdout);
+  expect(status).toBe(0);
+  expect(notChecked.map(({ check }) => check)).toContain('the claim swarm.tolerates.failedSyncs');
+  expect(assumes.map(({ fault }) => fault)).not.toContain('failedSyncs');
+});
+
+describe('a file of release 2.0, whose gaps have no codes,', () => {
+  const sample = (name: string): string =>
+    readFileSync(new URL(`../golden/release-2.0/${name}`, import.meta.url), 'utf8');
+
+  it.each([
+    ['idle-fault.campaign', 'undecided'],
+    ['abd-generic.campaign', 'ok'],
+  ])('keeps the outcome of %s', async (name, verdict) => {
+    const { stdout } = await place.run(['merge', place.write(name, sample(name)), '--json']);
+    expect(JSON.parse(stdout).verdict).toBe(verdict);
+  });
+
+  it.each([
+    ['idle-fault.jsonl', 'undecided'],
+    ['trace.jsonl', 'ok'],
+  ])('keeps the sign of %s on the page', (name, verdict) => {
+    expect(shownVerdict(readShownTrace(sample(name).split('\n')).footer)).toBe(verdict);
+  });
 });

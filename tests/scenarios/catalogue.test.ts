@@ -80,8 +80,8 @@ const predictable = namesOf((scenario) => !isFuzzedStorm(scenario)).filter((name
 
 it.each(predictable)('%s has its expected outcome with every seed', (name) => {
   for (const seed of seedsOf(name)) {
-    const { expected, violations, undecided } = runOf(name, seed);
-    expect(expected, `seed ${seed}: ${undecided ?? ''} ${JSON.stringify(violations)}`).toBe(true);
+    const { outcome, violations, whyUndecided } = runOf(name, seed);
+    expect(outcome, `seed ${seed}: ${whyUndecided ?? ''} ${JSON.stringify(violations)}`).toBe('ok');
   }
 });
 

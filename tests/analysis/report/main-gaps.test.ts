@@ -9,6 +9,9 @@ import { abd } from '../../../protocols/abd/protocol.js';
 import { mainCheckedLines, mainUncheckedLines } from '../../../analysis/report/text/coverage-lines.js';
 import { silentTerminal } from '../../../analysis/report/text/terminal.js';
 import { checkedRunsOf } from '../../../harness/verdict/check-totals.js';
+import type { NotChecked } from '../../../engine/index.js';
+import { notCheckedIn } from '../../../harness/check/coverage.js';
+import { requestEntry } from '../../../harness/check/request-coverage.js';
 
 const TERMINAL = silentTerminal(400);
 const REQUESTS = ['add', 'read'];
@@ -56,11 +59,11 @@ describe.each(['run', 'campaign'] as const)('the short report of a %s', (subject
     expect(hiddenBy(limit).filter((defect) => !namesLimitOf(defect, shown))).toEqual([]);
   });
 
-  it.each<[Defect, string, string]>([
-    ['refuses-writes', 'request add', 'never succeeded (status 500)'],
-    ['serves-stale-reads', 'agreement between servers', 'serial runs use the same servers'],
-  ])('shows the check without input that can hide %s', (defect, check, reason) => {
-    expect(namesLimitOf(defect, shownFor(reachWith({}), subject, [...CROWD, { check, reason }]))).toBe(true);
+  it.each<[Defect, NotChecked]>([
+    ['refuses-writes', notCheckedIn([requestEntry('add', 'never succeeded (status 500)')])[0]!],
+    ['serves-stale-reads', { check: 'agreement between servers', reason: 'serial runs use the same servers' }],
+  ])('shows the check without input that can hide %s', (defect, entry) => {
+    expect(namesLimitOf(defect, shownFor(reachWith({}), subject, [...CROWD, entry]))).toBe(true);
   });
 
   it('shows nothing for the gaps that most results have', () => {

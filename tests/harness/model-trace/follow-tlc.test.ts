@@ -8,7 +8,7 @@ function follow(trace: string, rest = 'state: { term: currentTerm }'): Followed 
 }
 
 const NUMBERED = tlc('term = <<0, 0, 0>>', ['Stand(2)', 'term = <<0, 1, 0>>']);
-const AGREES = { departure: null, undecided: null };
+const AGREES = { verdict: 'ok', departure: null, undecided: null };
 
 describe('numbered servers', () => {
   it('map to the nodes in order, even where TLC prints a function as a sequence', () => {

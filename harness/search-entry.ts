@@ -56,7 +56,6 @@ export { lostDutyNotice } from './judge/outages.js';
 export { lacksService, type Profile, type ProfileQuestion } from './judge/profile.js';
 export { PROBE_SEED } from './judge/sole-server.js';
 export {
-  briefHoldMax,
   CRASH_EFFECTS,
   hasSafetyTrial,
   isOnTrial,
@@ -118,7 +117,14 @@ export { resizedSystem } from './swarm/resized-system.js';
 export { SeededDraws } from './swarm/seeded-draws.js';
 export { drawEnvironment, variedOptions, withEnvironment } from './swarm/swarm-environment.js';
 export { atFullLength, NO_ADDITIONS, type SwarmPlan } from './swarm/swarm-plan.js';
-export { roundTripsAmong, shortestWorkTime, slowestRoundTrip, workTimeAmong } from './swarm/time-scales.js';
+export {
+  briefHoldMax,
+  roundTripsAmong,
+  shortestWorkTime,
+  slowestRoundTrip,
+  stallsDisk,
+  workTimeAmong,
+} from './swarm/time-scales.js';
 
 export { decide, failedWith, keepingViolation } from './verdict/decide.js';
 export { openPoint, type PassedEvidence } from './verdict/open-point.js';

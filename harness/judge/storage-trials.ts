@@ -1,11 +1,11 @@
 import type { StorageFault } from '../../engine/protocol/fault-model.js';
-import type { Fault, Micros } from '../../engine/index.js';
+import type { Fault } from '../../engine/index.js';
 import { descriptionOf } from '../description/system-description.js';
 import type { Added } from '../check/added.js';
 import type { ScenarioRun } from '../check/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { SwarmPlan } from '../swarm/swarm-plan.js';
-import { shortestWorkTime } from '../swarm/time-scales.js';
+import { stallsDisk } from '../swarm/time-scales.js';
 import { withClaimWarning } from './trial-warnings.js';
 
 /** A storage fault that a correct design may exclude. A crash always may lose unsynced writes, unless that is denied. */
@@ -37,8 +37,7 @@ const TRIALS: Readonly<Record<TrialFault, StorageTrial>> = {
   },
   slowSyncs: {
     condition: 'after a sync that outlasts the timeouts',
-    isIn: ({ faults = [] }, scenario) =>
-      faults.some((fault) => fault.do === 'hold-syncs' && (fault.for ?? Infinity) > briefHoldMax(scenario)),
+    isIn: ({ faults = [] }, scenario) => faults.some((fault) => stallsDisk(scenario, fault)),
     without: (plan) => withoutKind(plan, 'hold-syncs'),
   },
   failedSyncs: {
@@ -47,11 +46,6 @@ const TRIALS: Readonly<Record<TrialFault, StorageTrial>> = {
     without: (plan) => withoutKind(plan, 'fsync'),
   },
 };
-
-/** Returns the longest time for which a disk can hold its syncs without that counting as a stall. */
-export function briefHoldMax(scenario: Scenario): Micros {
-  return 10 * shortestWorkTime(scenario);
-}
 
 /** True if a plan has the fault, although nobody has claimed that the system tolerates it. */
 export function isOnTrial(fault: TrialFault, scenario: Scenario, { added }: SwarmPlan): boolean {

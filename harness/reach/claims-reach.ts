@@ -7,6 +7,7 @@ import { descriptionOf } from '../description/system-description.js';
 import { hasUnrepairedFault, permanentCrashesIn, unrepairedFaults } from '../faults/unrepaired-faults.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { EndingName } from '../schema/swarm-schema.js';
+import { stallsDisk } from '../swarm/time-scales.js';
 
 /** The faults that one run has had. */
 export interface Injected {
@@ -22,7 +23,10 @@ export function hasTakenEffect(claim: Claim, scenario: Scenario, injected: Injec
   const { faults, assumptions } = injected;
   switch (claim.kind) {
     case 'assumption':
-      return claim.name === 'permanentOutages' ? losesClaimedNode(scenario, faults) : assumptions.includes(claim.name);
+      if (claim.name === 'permanentOutages') return losesClaimedNode(scenario, faults);
+      // A brief hold only gathers writes for a crash.
+      if (claim.name === 'slowSyncs' && !faults.some((fault) => stallsDisk(scenario, fault))) return false;
+      return assumptions.includes(claim.name);
     case 'disk':
       return assumptions.includes(worstEffectOfDisk(scenario));
     case 'fault':

@@ -1,4 +1,4 @@
-import type { Distribution, Micros } from '../../engine/index.js';
+import type { Distribution, Fault, Micros } from '../../engine/index.js';
 import { DEFAULT_LATENCY } from '../../engine/network/links.js';
 import { copiesOf } from '../../engine/layout/parts-of.js';
 import { compileDistribution } from '../../engine/random/distribution.js';
@@ -44,4 +44,13 @@ export function shortestWorkTime(scenario: Scenario): Micros {
 
 function roundTripOf(latency: Distribution): Micros {
   return Math.max(ROUND_TRIP_MIN, 2 * compileDistribution(latency).sample(0.5));
+}
+
+/** Returns the longest time for which a disk can hold its syncs without that counting as a stall. */
+export function briefHoldMax(scenario: Scenario): Micros {
+  return 10 * shortestWorkTime(scenario);
+}
+
+export function stallsDisk(scenario: Scenario, fault: Fault): boolean {
+  return fault.do === 'hold-syncs' && (fault.for ?? Infinity) > briefHoldMax(scenario);
 }

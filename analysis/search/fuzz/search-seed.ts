@@ -13,7 +13,7 @@ import {
   type SwarmPlan,
 } from '../../../harness/search-entry.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
-import { claimSearches, dueClaims } from '../strategies/claims/claim-searches.js';
+import { claimSearches } from '../strategies/claims/claim-searches.js';
 import { FOLLOW_UPS, strategyOf, type SeedAssignment } from '../strategies/portfolio.js';
 import type { ProbeContext } from '../strategies/probes/probe-cache.js';
 import { profileOf } from '../strategies/probes/profile-of.js';
@@ -103,10 +103,13 @@ export function searchSeed(
 ): readonly [Strategy, Attempt | Conclusion] {
   const { strategy, turn } = options.assignment ?? strategyOf(scenario, seed);
   const { seen, isSample = false } = options;
-  const claims = options.assignment === undefined ? dueClaims(scenario, seed) : [];
-  const announce = strategy.plan === undefined || isSample || claims.length > 0 ? options.onRun : undefined;
+  let announce = strategy.plan === undefined || isSample ? options.onRun : undefined;
   const samples = new SymptomSamples(scenario, options.bug, seed);
-  const probes = probesOf(scenario, definedFields({ bug: options.bug, host: probeHost, onRun: announce }), seen);
+  const probes = probesOf(
+    scenario,
+    { ...definedFields({ bug: options.bug, host: probeHost }), onRun: (run) => announce?.(run) },
+    seen,
+  );
   const execute =
     (purpose: AttemptOptions, reach: ReachRecord | null) =>
     (plan: SwarmPlan): ScenarioRun => {
@@ -149,8 +152,10 @@ export function searchSeed(
   const found = searchWith(strategy, context, judgeWith(options.reach), judgeWith(null));
   // Only the runs that every campaign makes for this seed are a sample.
   if (options.warnings !== false && options.assignment === undefined) samples.finish();
-  if (found[1].run?.verdict === 'violation') return found;
-  for (const [search, own] of claimSearches(claims, context)) {
+  if (found[1].run?.verdict === 'violation' || options.assignment !== undefined) return found;
+  // Whether these runs are made depends on the earlier ones, so their plans do not follow from the seed.
+  announce = options.onRun;
+  for (const [search, own] of claimSearches(context)) {
     const result = judgeProposals(search, own, judgeWith(options.reach));
     if (result?.run?.verdict === 'violation') return [search, result];
     if (result !== null) context.reach.takeStrategy(search.name);

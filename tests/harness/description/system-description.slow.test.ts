@@ -217,10 +217,11 @@ describe('a key of a transaction', () => {
   });
 });
 
-it("a role as the clients' target does not rule out permanent outages, but a single node does", () => {
-  const modeWith = (nodes) => {
+it("a role as the clients' target does not limit claimed outages, but a single node must stay up", () => {
+  const outagesWith = (nodes) => {
     const fields = { clients: { ...CLIENTS, target: { nodes } }, swarm: { permanent: true } };
-    return descriptionOf(scenarioWith(fields, { role: () => ({ name: 'server' }) })).outages.mode;
+    return descriptionOf(scenarioWith(fields, { role: () => ({ name: 'server' }) })).outages;
   };
-  expect([modeWith(['server']), modeWith(['n1'])]).toEqual(['required', 'none']);
+  expect(outagesWith(['server'])).toEqual({ mode: 'required', alreadyLost: 0 });
+  expect(outagesWith(['n1'])).toEqual({ mode: 'required', alreadyLost: 0, gateways: ['n1'] });
 });

@@ -87,8 +87,6 @@ it('a campaign lists the lasting partitions that it has not tried', () => {
   const unchecked = (swarm) => fuzz(counter, { swarm }).checks.flatMap(({ check, runs }) => (runs === 0 ? check : []));
   expect(unchecked({ permanent: false })).toContain('lasting partitions');
   expect(unchecked({ strategies: 'as-written', endings: ['deaf', 'partial-partition'] })).toEqual([
-    'the ending deaf',
-    'the ending partial-partition',
     'refusals by a single node',
   ]);
 });

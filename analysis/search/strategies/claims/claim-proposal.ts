@@ -3,6 +3,7 @@ import type { StorageFault } from '../../../../engine/protocol/fault-model.js';
 import {
   hasTakenEffect,
   permanentCrashesIn,
+  stallsDisk,
   worstEffectOfDisk,
   type AssumptionName,
   type Claim,
@@ -38,7 +39,10 @@ const OF_ASSUMPTIONS: Readonly<Record<AssumptionName, PlanSource>> = {
   lostWrites: ofStorage('lostWrites', 'crash'),
   tornWrites: ofStorage('tornWrites', 'crash'),
   reorderedWrites: ofStorage('reorderedWrites', 'crash'),
-  slowSyncs: ofStorage('slowSyncs', 'hold-syncs'),
+  slowSyncs: {
+    ...ofStorage('slowSyncs', 'hold-syncs'),
+    hasFault: ({ added }, { scenario }) => added.faults?.some((fault) => stallsDisk(scenario, fault)) === true,
+  },
   failedSyncs: ofStorage('failedSyncs', 'fsync'),
   splitWrites: { draw: drawDense, hasFault: () => true },
   wipedDisks: ofMaintenance(wipes, (fault) => fault.do === 'crash'),

@@ -10,7 +10,6 @@ import {
   FEW_NODES,
   mayStoreData,
   nodesOf,
-  permanentCrashesIn,
   wipeableNodesOf,
   type AssumptionName,
   type Claim,
@@ -29,7 +28,7 @@ type Obstacle = (scenario: Scenario) => string | undefined;
 const OF_SELF_MODEL = ['swarm.kinds.crash', 'swarm.kinds.link', `swarm.strategies.${selfModel.name}`];
 
 const OF_ASSUMPTIONS: Readonly<Record<AssumptionName, Obstacle>> = {
-  permanentOutages: (scenario) => (losesOwnNode(scenario) ? undefined : whyNoOutage(scenario)),
+  permanentOutages: whyNoOutage,
   lostWrites: (scenario) => whyNoLoss(scenario, 'disk'),
   tornWrites: (scenario) => whyNoLoss(scenario, 'torn'),
   reorderedWrites: (scenario) => whyNoLoss(scenario, 'reordered'),
@@ -45,12 +44,11 @@ const OF_ASSUMPTIONS: Readonly<Record<AssumptionName, Obstacle>> = {
     swarm?.faultsMax === 1 ? 'an upgrade and its rollback are two faults, but swarm.faultsMax is 1' : undefined,
 };
 
-/** Returns the reason why no run of a scenario can try a claim, if that is certain without a run. */
+/** Returns the reason why the search cannot try a claim, if that is certain without a run. */
 export function obstacleTo(claim: Claim, scenario: Scenario): string | undefined {
   if (experimentsOf(scenario) !== undefined)
     return OF_SELF_MODEL.includes(claim.setting) ? undefined : 'model: self injects only crash and link faults';
   if (claim.kind === 'strategy') return strategyNamed(claim.name).obstacle?.(scenario);
-  if (claim.kind === 'assumption' && claim.name === 'splitWrites') return undefined;
   if (!addsFaults(scenario)) return 'the strategy as-written adds no fault';
   if (scenario.swarm?.faultsMax === 0) return 'swarm.faultsMax is 0';
   switch (claim.kind) {
@@ -89,10 +87,6 @@ function whyNoDisk(scenario: Scenario): string | undefined {
   if (scenario.disk !== undefined) return 'the scenario sets "disk", to which only swarm.tolerates adds faults';
   if (scenario.swarm?.tolerates?.lostWrites === false) return 'swarm.tolerates denies lost writes';
   return whyNoLoss(scenario, 'disk');
-}
-
-function losesOwnNode(scenario: Scenario): boolean {
-  return permanentCrashesIn(scenario.faults ?? [], scenario).length > 0;
 }
 
 function whyNoOutage(scenario: Scenario): string | undefined {

@@ -1,7 +1,7 @@
 import { PROBE_SEED, type Scenario } from '../../../harness/search-entry.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 import { planOf } from '../strategies/plan-of.js';
-import { FOLLOW_UPS, strategyOf } from '../strategies/portfolio.js';
+import { FOLLOW_UPS } from '../strategies/portfolio.js';
 import { STORED_PLAN, storedFailure } from '../strategies/stored-plan.js';
 import type { FuzzOptions } from './fuzz-options.js';
 import { judgeSeed } from './judge-seed.js';
@@ -9,7 +9,6 @@ import { withLimitsOfScenario } from './scenario-limits.js';
 import { searchSeed } from './search-seed.js';
 import { SeedLedger } from './seed-ledger.js';
 import { summarizeSeed, type SeedOutcome } from './seed-outcome.js';
-import { dueClaims } from '../strategies/claims/claim-searches.js';
 
 export type { FuzzOptions, SeedOutcome };
 
@@ -24,9 +23,7 @@ const PROFILING_RUN = 'profiling-run';
  * original violation.
  */
 export function fuzzSeed(scenario: Scenario, seed: string, options: FuzzOptions): SeedOutcome {
-  const { strategy } = options.assignment ?? strategyOf(scenario, seed);
-  const followsFromSeed = strategy.plan !== undefined && dueClaims(scenario, seed).length === 0;
-  const ledger = new SeedLedger(scenario, seed, options, followsFromSeed ? undefined : options.onRun);
+  const ledger = new SeedLedger(scenario, seed, options);
   const outcome = outcomeOfStoredPlan(ledger) ?? outcomeOfSearch(ledger);
   return withLimitsOfScenario({ ...outcome, reach: ledger.reach.reach() }, ledger);
 }

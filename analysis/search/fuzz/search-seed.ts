@@ -7,7 +7,7 @@ import { judgeProposals, type PlanJudge } from './judge-proposals.js';
 import type { AttemptOptions } from './run-plan.js';
 import { SeedLedger } from './seed-ledger.js';
 import { SymptomSamples } from './symptom-samples.js';
-import { claimSearches, dueClaims } from '../strategies/claims/claim-searches.js';
+import { claimSearches } from '../strategies/claims/claim-searches.js';
 import type { SeedResult } from '../strategies/proposal.js';
 
 /** The result of a seed, with the strategy that has decided it. */
@@ -21,8 +21,9 @@ interface SeedSearch extends SeedResult {
  * @param isSample true if another seed repeats this one, to learn whether a hang lasts
  */
 export function searchSeed(ledger: SeedLedger, isSample = false): SeedSearch {
-  const { scenario, seed, options, reach, announce } = ledger;
+  const { scenario, seed, options, reach } = ledger;
   const { strategy, turn } = options.assignment ?? strategyOf(scenario, seed);
+  ledger.announce = strategy.plan === undefined || isSample ? options.onRun : undefined;
   const samples = new SymptomSamples(scenario, options.bug, seed);
   const run = (plan: SwarmPlan, purpose: AttemptOptions, countsForReach: boolean): ScenarioRun => {
     const lasting = { ...samples.lasting((sampleSeed) => runSample(ledger, sampleSeed, plan)), isSample };
@@ -47,8 +48,8 @@ export function searchSeed(ledger: SeedLedger, isSample = false): SeedSearch {
     ledger,
     probe: ledger.probe,
     startSteering() {
-      announce?.({ seed, isPartial: true });
-      return options.announcesSteps === true ? announce : undefined;
+      ledger.announce?.({ seed, isPartial: true });
+      return options.announcesSteps === true ? ledger.announce : undefined;
     },
   };
   const first = searchAsClaimed(strategy, context, judgeWith(true)) ?? searchWith(dense, context, judgeWith(true))!;
@@ -73,9 +74,11 @@ function searchAsClaimed(strategy: Strategy, context: SearchContext, judge: Plan
 }
 
 function failureUnderClaim(context: SearchContext, judge: PlanJudge): SeedSearch | undefined {
-  const { scenario, seed, ledger } = context;
-  const claims = ledger.options.assignment === undefined ? dueClaims(scenario, seed) : [];
-  for (const [strategy, ofAttempt] of claimSearches(claims, context)) {
+  const { ledger } = context;
+  if (ledger.options.assignment !== undefined) return undefined;
+  for (const [strategy, ofAttempt] of claimSearches(context)) {
+    // Whether these runs are made depends on the earlier ones, so their plans do not follow from the seed.
+    ledger.announce = ledger.options.onRun;
     const found = searchAsClaimed(strategy, ofAttempt, judge);
     if (found !== undefined && hasFailed(found)) return found;
   }
@@ -105,7 +108,7 @@ function followUp(
 function runSample(ledger: SeedLedger, seed: string, interrupted: SwarmPlan): void {
   const { scenario, options } = ledger;
   const shared = definedFields(options, ['bug', 'host', 'onRun', 'announcesSteps', 'hung']);
-  const sample = new SeedLedger(scenario, seed, { ...shared, settings: options.settings }, options.onRun);
+  const sample = new SeedLedger(scenario, seed, { ...shared, settings: options.settings });
   const { entries } = sample.entriesOf(() => searchSeed(sample, true));
   // The sample's own seed reports a violation that recurs.
   for (const entry of entries) ledger.record({ ...entry, ifRecurring: 'cleared' });

@@ -40,16 +40,16 @@ export class SeedLedger {
   readonly isOnline: boolean;
   /** Nearly all runs pass, and one check at the end is faster. Only programs are so slow that stopping early pays. */
   readonly searchesOnline: boolean;
+  /** Is told each plan before its run, in case a handler never returns. A plan that follows from the seed needs none. */
+  announce: FuzzOptions['onRun'];
   /** The first run that had a question. */
   asking: ScenarioRun | undefined;
   private readonly entries: LedgerEntry[] = [];
 
-  /** @param announce is told each plan before its run, in case a handler never returns */
   constructor(
     readonly scenario: Scenario,
     readonly seed: string,
     readonly options: FuzzOptions,
-    readonly announce?: FuzzOptions['onRun'],
   ) {
     this.reach = new ReachRecord(scenario, ruledOutClaims(scenario));
     this.handlers = new HandlerCoverage(options.host);

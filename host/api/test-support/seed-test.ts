@@ -56,8 +56,9 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
   const shared = await findFailure(runs, bug);
   const perNode = 'checks' in shared ? await findFailurePerNode(scenario, runs, bug) : {};
   const found = perNode.failure ?? shared;
+  // The saved seeds run first, so they have passed unless the failure is theirs.
+  if ('checks' in found || file?.seeds().includes(found.outcome.seed) === false) warnOfUnreliableSeeds(options);
   if ('checks' in found) {
-    warnOfUnreliableSeeds(options);
     // An explicit list of seeds is used to reproduce earlier failures, so it need not exercise every check.
     const isCampaign = typeof options.seeds !== 'object';
     const seeds = new Set(runs.map(({ seed }) => seed)).size;

@@ -1,4 +1,5 @@
 import { readYamlScenario, runScenario, type ScenarioRun } from '../../harness/index.js';
+import { yamlText } from '../harness/yaml-text.js';
 
 /** Runs a transport with the nodes `www` and `phone` in front of other parts, on a network with 10 ms latency. */
 export function runTransport(
@@ -9,7 +10,7 @@ export function runTransport(
   const parts = { front: { nodes: ['www', 'phone'], ...front }, ...behind };
   const defaults = { network: { latency: '10ms' }, clocks: true, until: '3s' };
   const scenario = { name: 'test/transport', summary: 'A test.', parts, ...defaults, ...fields };
-  return runScenario(readYamlScenario(JSON.stringify(scenario), 'test.yaml'), {
+  return runScenario(readYamlScenario(yamlText(scenario), 'test.yaml'), {
     seed: '1',
     trace: 'states',
     executionMode: 'recorded',

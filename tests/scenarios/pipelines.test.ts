@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readYamlScenario, runScenario, type ScenarioRun } from '../../harness/index.js';
+import { yamlText } from '../harness/yaml-text.js';
 
 const LOG = { protocol: 'partitioned-log', nodes: 6 };
 const QUEUE = { protocol: 'message-queue', nodes: 3 };
@@ -22,7 +23,7 @@ function run(broker: { protocol: string; [field: string]: unknown }, faults: obj
     check: { workload: 'pipeline', settle: '500ms' },
     until: '2500ms',
   };
-  return runScenario(readYamlScenario(JSON.stringify(scenario), 'test.yaml'), { seed: '1' });
+  return runScenario(readYamlScenario(yamlText(scenario), 'test.yaml'), { seed: '1' });
 }
 
 const outcomeOf = ({ violations, verdict }: ScenarioRun): string => violations[0]?.property ?? verdict;

@@ -10,6 +10,7 @@ import {
 } from '../../../analysis/diagnosis/index.js';
 import { writtenOut } from '../../../analysis/diagnosis/shrink/explicit-plan.js';
 import { outcomeOf } from '../../../analysis/diagnosis/shrink/outcome.js';
+import { yamlText } from '../../harness/yaml-text.js';
 
 const SPIKE = { at: '1s', for: '1s', factor: 6 };
 const SPIKE_TEXT = 'a spike to 6 times the load at 1 s, for 1 s';
@@ -28,7 +29,7 @@ function retryStorm(clients: object, cpu: object = {}): [Scenario, Repro] {
     latencyWindow: '1s',
     until: '30s',
   };
-  const scenario = readYamlScenario(JSON.stringify(fields), 'storm.yaml');
+  const scenario = readYamlScenario(yamlText(fields), 'storm.yaml');
   return [scenario, makeRepro(runScenario(scenario, { seed: '1' }), {})];
 }
 

@@ -4,6 +4,7 @@ import { readRecord, relive } from '../../../analysis/failure-logs/index.js';
 import { RecordReader } from '../../../analysis/failure-logs/read-record.js';
 import { readYamlScenario, runScenario } from '../../../harness/index.js';
 import { chunks, errorOf, readTrace } from './read-trace.js';
+import { yamlText } from '../../harness/yaml-text.js';
 
 // The inputs are invented, in the layout of each source.
 
@@ -154,7 +155,7 @@ describe('spot instances that are added and removed', () => {
 it.each([counts([2, 1, 0, 2]), EVENTS.join('\n')])('a spot trace is replayed as crashes (%#)', (text) => {
   const { faults, until } = relive(readRecord(text, 'x'), { speed: 100 });
   const scenario = { name: 'test/spot', summary: 'A test.', protocol: 'raft', nodes: 2, faults, until: `${until}us` };
-  const { verdict, result } = runScenario(readYamlScenario(JSON.stringify(scenario), 'x.yaml'), {
+  const { verdict, result } = runScenario(readYamlScenario(yamlText(scenario), 'x.yaml'), {
     seed: '1',
     trace: 'events',
   });

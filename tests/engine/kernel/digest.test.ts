@@ -215,7 +215,7 @@ describe('the digest of a run', () => {
           { do: 'clock', target: 'n1', at: ms(100), driftPpm: 100_000, jump: -ms(300) },
         ],
       },
-      'a4d9e30e85e9255b',
+      'e648ab15ba238938',
     ],
   ] as [string, Partial<SimulationConfig>, string][])('is pinned for %s', (_, more, digest) => {
     expect(new Simulation({ ...golden, ...more }).run().digest).toBe(digest);

@@ -12,7 +12,7 @@ function faultEvents(config: Partial<SimulationConfig>): TraceEvent[] {
 /** Returns the event as an earlier release wrote it, and as it is then loaded. */
 function withSentenceOnly(event: TraceEvent): TraceEvent {
   const { action: _, manual: __, manualKind: ___, ...body } = event.body as unknown as FaultNote;
-  return withFaultAction({ ...event, body });
+  return withFaultAction({ ...event, why: event.why?.replace('latency 0 µs', 'other latency'), body });
 }
 
 const pair = ['n1', 'n2'];

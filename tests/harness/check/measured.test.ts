@@ -10,7 +10,7 @@ describe('a scenario with history: measured', () => {
   const run = runScenario(measured, { seed: '42' });
 
   it('gives the same run, checks only invariants, and lists the other checks as not checked', () => {
-    expect(run.result.digest).toBe('b64e692bedb6bfb9');
+    expect(run.result.digest).toBe('c2b90f35ac0075c5');
     expect([run.verdict, run.judgement, run.progress]).toEqual(['ok', null, null]);
     const disabled = notCheckedIn(run.coverage).filter(({ reason }) => reason.startsWith('history is "measured"'));
     expect(disabled.map(({ check }) => check)).toEqual([

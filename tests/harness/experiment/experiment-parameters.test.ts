@@ -24,7 +24,7 @@ const compared = ({ comparisons }: ExperimentReport): string => comparisons.map(
 describe('the settings of an experiment', () => {
   it.each<Settings>([
     { latency: '{ exponential: { mean: 5ms } }' },
-    { latency: '{"exponential":{"mean":5000}}' },
+    { latency: '{"exponential":{"mean":"5000us"}}' },
     { 'latency.exponential.mean': '5ms' },
   ])('accept the distribution %j', (given) => {
     const parameters = { latency: { exponential: { mean: 5_000 } } };

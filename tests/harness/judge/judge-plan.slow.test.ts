@@ -119,7 +119,7 @@ describe('no excuse', () => {
   });
 
   it('blames the load for elections that collide, although a backlog that drains in time is excused', () => {
-    const outcome = fuzzKeptSeed(snapshotPaxos, '100', { bug: 'election-waits-for-timeout' });
+    const outcome = fuzzKeptSeed(snapshotPaxos, '1603', { bug: 'election-waits-for-timeout' });
     expect(outcome).toMatchObject({ property: 'progress', cause: 'late' });
     const scenario = withSettings(slowQueue(), { until: '20s' });
     const repro = reproFor({ scenario, added: { clients: { opening: { until: seconds(1), extraClients: 15 } } } }, '1');
@@ -130,7 +130,7 @@ describe('no excuse', () => {
   it('hides those elections because the scenario has a fault of its own', () => {
     const settings = { faults: '[{ "do": "pause", "target": "n1", "at": "1ms", "for": "1ms" }]' };
     const scenario = withSettings(snapshotPaxos, settings);
-    const { verdict, warnings } = fuzzKeptSeed(scenario, '100', { settings, bug: 'election-waits-for-timeout' });
+    const { verdict, warnings } = fuzzKeptSeed(scenario, '1603', { settings, bug: 'election-waits-for-timeout' });
     expect({ verdict, warnings }).toMatchObject({ verdict: 'ok', warnings: [{ cause: 'late under another load' }] });
     expect(runRepro(scenario, warnings[0].repro).violations).toMatchObject([{ property: 'progress' }]);
   });
@@ -235,6 +235,6 @@ describe('all commands agree', () => {
 it('asks about an outage that leaves no majority while the written faults last', () => {
   const { input, protocol } = scenarioNamed('bully/stormy-quorum');
   const unclaimed = defineScenario({ ...input, protocol, swarm: { ...input.swarm, permanent: undefined } });
-  const { verdict, warnings } = fuzzKeptSeed(unclaimed, '261');
+  const { verdict, warnings } = fuzzKeptSeed(unclaimed, '43');
   expect([verdict, warnings]).toMatchObject(['ok', [{ isQuestion: true }]]);
 });

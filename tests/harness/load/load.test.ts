@@ -4,13 +4,14 @@ import { LoadCurve } from '../../../engine/clients/load-curve.js';
 import { ms, seconds, type History } from '../../../engine/index.js';
 import { openRun, readYamlScenario, runScenario, type Scenario, type ScenarioRun } from '../../../harness/index.js';
 import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
+import { yamlText } from '../yaml-text.js';
 
 const SERVER = { protocol: 'app-server', options: { serviceMs: 0 } };
 const WORK = { count: 3, rate: 50, operations: [{ request: 'work' }] };
 
 function system(fields: object): Scenario {
   const usual = { name: 'load', summary: 'A test.', parts: { app: SERVER }, network: { latency: '1ms' }, until: '4s' };
-  return readYamlScenario(JSON.stringify({ ...usual, ...fields }), 'load.yaml');
+  return readYamlScenario(yamlText({ ...usual, ...fields }), 'load.yaml');
 }
 
 const run = (fields: object): ScenarioRun => runScenario(system(fields), { seed: '1' });

@@ -1,4 +1,5 @@
 import { readYamlScenario, type Scenario } from '../../../harness/index.js';
+import { yamlText } from '../yaml-text.js';
 
 /** A system whose capacity follows from the utilization law: `width` workers that need `serviceMs` for each request. */
 export interface QueueingSystem {
@@ -66,5 +67,5 @@ export function loadedTo(system: QueueingSystem, utilization: number, arrivals: 
     recovery: { within: fraction(0.05) },
     until: fraction(1),
   };
-  return readYamlScenario(JSON.stringify(scenario), 'queueing.yaml');
+  return readYamlScenario(yamlText(scenario), 'queueing.yaml');
 }

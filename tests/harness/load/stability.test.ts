@@ -13,6 +13,7 @@ import {
 import { LoadSearch } from '../../../host/tasks/capacity/load-search.js';
 import { latencyPicture } from '../../../analysis/report/text/latency-lines.js';
 import { BOTTLENECKS, DISTURBANCES, loadedTo } from './queueing-systems.js';
+import { yamlText } from '../yaml-text.js';
 
 const server = (options: object, more: object = {}): object => ({ protocol: 'app-server', options, ...more });
 /** Serves 100 requests per second. */
@@ -26,7 +27,7 @@ function clientsAt(rate: number, request = 'work', more: object = {}): object {
 
 function system(fields: object): Scenario {
   const usual = { name: 'stability', summary: 'A test.', parts: { app: APP }, until: '6s' };
-  return readYamlScenario(JSON.stringify({ ...usual, ...fields }), 'stability.yaml');
+  return readYamlScenario(yamlText({ ...usual, ...fields }), 'stability.yaml');
 }
 
 function run(fields: object, options: Partial<RunOptions> = {}): ScenarioRun {

@@ -11,6 +11,7 @@ import { appServer } from '../../../protocols/app-server/protocol.js';
 import { raft } from '../../../protocols/raft/protocol.js';
 import { defineScenario, readYamlScenario, runScenario, withSettings } from '../../../harness/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
+import { yamlText } from '../yaml-text.js';
 
 const APP = 'app: { protocol: app-server, uses: { backend: db } }';
 const DB = 'db: { protocol: raft, nodes: 3 }';
@@ -68,10 +69,7 @@ describe('a wiring mistake is reported with its line', () => {
     const check = (parts) => {
       let scenario;
       try {
-        scenario = readYamlScenario(
-          JSON.stringify({ name: 'x', summary: 'x', until: '200ms', parts, clients }),
-          'x.yaml',
-        );
+        scenario = readYamlScenario(yamlText({ name: 'x', summary: 'x', until: '200ms', parts, clients }), 'x.yaml');
       } catch (error) {
         expect(error).toBeInstanceOf(UsageError);
         return;

@@ -35,7 +35,7 @@ describe('handwritten YAML', () => {
     [
       'an undefined alias',
       `${head}${crash}  - { do: crash, target: n2, at: *other }\n`,
-      'f.yaml:8:32: undefined alias *other: no anchor &other precedes it',
+      'f.yaml:8:34: undefined alias *other: no anchor &other precedes it',
     ],
     [
       'a misspelt alias',
@@ -79,7 +79,7 @@ describe('handwritten YAML', () => {
     [
       'an error in aliased content, reported once',
       `${head}faults:\n  - &c { do: crash, target: n1, at: 1parsec }\n  - { <<: *c, target: n2 }\n`,
-      'f.yaml:7:35: faults.0.at: expected a duration such as 150ms (units: us, µs, ms, s, m, min, h, d), got "1parsec"',
+      'f.yaml:7:37: faults.0.at: expected a duration such as 150ms (units: us, µs, ms, s, m, min, h, d), got "1parsec"',
     ],
   ])('is rejected with its cause: %s', (_, text, message) => expect(errors(text)).toBe(message));
 

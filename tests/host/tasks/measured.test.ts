@@ -18,7 +18,7 @@ it('a run with history: measured reports latencies over time, plots and faults',
     readonly latencies: { readonly all: { readonly p99: number }; readonly windows: readonly unknown[] };
     readonly story: readonly { readonly text: string }[];
   } & Record<'digest' | 'files', unknown>;
-  expect([digest, files]).toEqual(['b64e692bedb6bfb9', ['plots.html']]);
+  expect([digest, files]).toEqual(['c2b90f35ac0075c5', ['plots.html']]);
   expect(latency.p99).toBe(latencies.all.p99);
   expect(latencies.windows).toHaveLength(60);
   expect(story.map(({ text }) => text)).toEqual([

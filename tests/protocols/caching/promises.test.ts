@@ -17,12 +17,13 @@ import {
   swallowsReplies,
 } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
+import { yamlText } from '../../harness/yaml-text.js';
 
 type Options = Partial<Caching['options']>;
 
 function scenarioOf(fields: object): Scenario {
   const common = { name: 'test/cache', protocol: 'caching', summary: 'A test.', nodes: ['cache', 'store', 'a'] };
-  return readYamlScenario(JSON.stringify({ ...common, network: { latency: '1ms' }, ...fields }), 'test.yaml');
+  return readYamlScenario(yamlText({ ...common, network: { latency: '1ms' }, ...fields }), 'test.yaml');
 }
 
 function withOptions(scenario: Scenario, options: Options): Scenario {

@@ -9,6 +9,7 @@ import {
   swallowsReplies,
 } from '../../laws/fails-without-guarantee.js';
 import { named } from '../../scenarios/catalogue-runs.js';
+import { yamlText } from '../../harness/yaml-text.js';
 
 type Options = Partial<Caching['options']>;
 
@@ -22,7 +23,7 @@ function run(options: Options, fields: object, nodes = 1, store: object = { db: 
     until: '3s',
     ...fields,
   };
-  return runScenario(readYamlScenario(JSON.stringify(scenario), 'test.yaml'), { seed: '1' });
+  return runScenario(readYamlScenario(yamlText(scenario), 'test.yaml'), { seed: '1' });
 }
 
 type Run = ReturnType<typeof run>;
@@ -185,7 +186,7 @@ describe('while the store is down', () => {
 
 it('a part that is too small for the built-in store must connect the port', () => {
   const scenario = { name: 'test/cache', summary: 'A test.', parts: { cache: { protocol: 'caching' } }, until: '1s' };
-  expect(() => readYamlScenario(JSON.stringify(scenario), 'test.yaml')).toThrow('caching needs at least 3 nodes');
+  expect(() => readYamlScenario(yamlText(scenario), 'test.yaml')).toThrow('caching needs at least 3 nodes');
 });
 
 it('stale reads first appear at the cache, while the calls to Raft are linearizable', () => {

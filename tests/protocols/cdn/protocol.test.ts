@@ -11,11 +11,12 @@ import {
   replacesHandlers,
 } from '../../laws/fails-without-guarantee.js';
 import { named } from '../../scenarios/catalogue-runs.js';
+import { yamlText } from '../../harness/yaml-text.js';
 
 function run(options: Partial<Cdn['options']>, fields: object, origin: object = { origin: { protocol: 'raft' } }) {
   const parts = { edge: { protocol: 'cdn', nodes: 2, options, uses: { origin: 'origin' } }, ...origin };
   const scenario = { name: 'test/cdn', summary: 'A test.', parts, network: { latency: '1ms' }, until: '3s', ...fields };
-  return runScenario(readYamlScenario(JSON.stringify(scenario), 'test.yaml'), { seed: '1' });
+  return runScenario(readYamlScenario(yamlText(scenario), 'test.yaml'), { seed: '1' });
 }
 
 type Run = ReturnType<typeof run>;

@@ -9,11 +9,12 @@ import { amplification } from '../../../scenarios/lsm-tree/experiments/amplifica
 import { readYamlScenario, runScenario, simulationConfig, withSettings } from '../../../harness/index.js';
 import { assertFailsWithoutGuarantee, overridesNode, replacesHandlers } from '../../laws/fails-without-guarantee.js';
 import { named } from '../../scenarios/catalogue-runs.js';
+import { yamlText } from '../../harness/yaml-text.js';
 
 function scenario(fields: object) {
   const base = { name: 'test/lsm', summary: 'A test.', protocol: 'lsm-tree', nodes: 1, until: '3s' };
   const more = { network: { latency: '1ms' }, check: { consistency: 'linearizable', model: 'kv' } };
-  return readYamlScenario(JSON.stringify({ ...base, ...more, ...fields }), 'test.yaml');
+  return readYamlScenario(yamlText({ ...base, ...more, ...fields }), 'test.yaml');
 }
 
 function finalState(fields: object) {

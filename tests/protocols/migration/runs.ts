@@ -1,5 +1,6 @@
 import type { Migration } from '../../../protocols/migration/protocol.js';
 import { readYamlScenario, runScenario, type Scenario, type ScenarioRun } from '../../../harness/index.js';
+import { yamlText } from '../../harness/yaml-text.js';
 
 export type Options = Partial<Migration['options']>;
 
@@ -18,7 +19,7 @@ export function scenarioWith(options: Options, fields: object, parts: object = {
     until: '4s',
     ...fields,
   };
-  return readYamlScenario(JSON.stringify(scenario), 'test.yaml');
+  return readYamlScenario(yamlText(scenario), 'test.yaml');
 }
 
 export function run(options: Options, fields: object, parts: object = {}): ScenarioRun {

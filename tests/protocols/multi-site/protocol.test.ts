@@ -10,12 +10,13 @@ import {
   overridesNode,
 } from '../../laws/fails-without-guarantee.js';
 import { named } from '../../scenarios/catalogue-runs.js';
+import { yamlText } from '../../harness/yaml-text.js';
 
 type Options = Partial<MultiSite['options']>;
 
 function scenarioOf(fields: object): Scenario {
   const scenario = { name: 'test/sites', summary: 'A test.', network: { latency: '1ms' }, until: '3s', ...fields };
-  return readYamlScenario(JSON.stringify(scenario), 'test.yaml');
+  return readYamlScenario(yamlText(scenario), 'test.yaml');
 }
 
 const sites = (options: Options, fields: object) =>

@@ -12,6 +12,7 @@ import {
   replacesHandlers,
 } from '../../laws/fails-without-guarantee.js';
 import { named } from '../../scenarios/catalogue-runs.js';
+import { yamlText } from '../../harness/yaml-text.js';
 
 type Options = Partial<Orchestrator['options']>;
 
@@ -23,7 +24,7 @@ function run(options: Options, fields: object = {}, moreParts: object = {}, seed
   const scenario = { name: 'test/cluster', summary: 'A test.', parts, network: { latency: '1ms' }, until: '3s' };
   const events: ObservedEvent[] = [];
   const simulation = new Simulation({
-    ...simulationConfig(readYamlScenario(JSON.stringify({ ...scenario, ...fields }), 'test.yaml'), { seed }),
+    ...simulationConfig(readYamlScenario(yamlText({ ...scenario, ...fields }), 'test.yaml'), { seed }),
     observer: (event) => void events.push(event),
   });
   const { history, violations } = simulation.run();

@@ -13,6 +13,7 @@ import {
   replacesHandlers,
 } from '../../laws/fails-without-guarantee.js';
 import { named } from '../../scenarios/catalogue-runs.js';
+import { yamlText } from '../../harness/yaml-text.js';
 
 type Options = Partial<PubSub['options']>;
 
@@ -40,7 +41,7 @@ function system(options: object, fields: object = {}, others: object = { app: se
     until: '3s',
     ...fields,
   };
-  return readYamlScenario(JSON.stringify(scenario), 'test.yaml');
+  return readYamlScenario(yamlText(scenario), 'test.yaml');
 }
 
 function run(scenario: Scenario) {

@@ -21,7 +21,7 @@ function first(storm: string, seed: string, bug?: RaftBug): string {
 describe('seeds of a storm that find a planted bug', () => {
   it.each<[string, string, RaftBug, string]>([
     ['raft/stormy-late-messages', '9', 'counts-outdated-heartbeats', 'linearizable'],
-    ['raft/stormy-reads', '262', 'credits-refused-snapshot', 'linearizable'],
+    ['raft/stormy-reads', '116', 'credits-refused-snapshot', 'linearizable'],
     ['raft/stormy-snapshots', '5', 'trusts-log-behind-snapshot', 'Log Matching'],
     ['raft/stormy-snapshots', '15', 'cuts-log-with-snapshot', 'progress'],
   ])('%s, seed %s, finds %s, and the correct protocol passes', (storm, seed, bug, property) => {

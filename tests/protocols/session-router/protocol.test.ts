@@ -6,6 +6,7 @@ import { readLatency } from '../../../scenarios/session-router/experiments/read-
 import { readYamlScenario, runScenario, withSettings } from '../../../harness/index.js';
 import { assertFailsWithoutGuarantee, inPart, overridesNode } from '../../laws/fails-without-guarantee.js';
 import { named } from '../../scenarios/catalogue-runs.js';
+import { yamlText } from '../../harness/yaml-text.js';
 
 /** Runs routers in front of the primary db-1 and the replica db-2, which is 300 ms behind. */
 function run(options: Partial<SessionRouter['options']>, fields: object, routers = 1) {
@@ -22,7 +23,7 @@ function run(options: Partial<SessionRouter['options']>, fields: object, routers
   const network = { latency: '1ms', links: [{ from: 'db-1', to: 'db-2', latency: '300ms' }] };
   const clients = { count: 2, retry: true, operations: [] };
   const scenario = { name: 'test/sessions', summary: 'A test.', parts, network, clients, until: '3s', ...fields };
-  return runScenario(readYamlScenario(JSON.stringify(scenario), 'test.yaml'), { seed: '1' }).result;
+  return runScenario(readYamlScenario(yamlText(scenario), 'test.yaml'), { seed: '1' }).result;
 }
 
 /** Returns the value of each successful read, and the error of every other read. */

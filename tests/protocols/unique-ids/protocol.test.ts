@@ -5,6 +5,7 @@ import { designs } from '../../../scenarios/unique-ids/experiments/designs.js';
 import { readYamlScenario, runScenario, type ScenarioRun } from '../../../harness/index.js';
 import { assertFailsWithoutGuarantee, inPart, overridesNode } from '../../laws/fails-without-guarantee.js';
 import { optionsOf, runVariant, variant } from '../run-variant.js';
+import { yamlText } from '../../harness/yaml-text.js';
 
 type Options = Partial<UniqueIds['options']>;
 
@@ -12,7 +13,7 @@ function run(options: Options, fields: object, store?: string): ScenarioRun {
   const ids = { protocol: 'unique-ids', nodes: 2, options };
   const parts = store ? { ids: { ...ids, uses: { store: 'db' } }, db: { protocol: store, nodes: 3 } } : { ids };
   const scenario = { name: 'test/ids', summary: 'A test.', parts, clocks: true, network: { latency: '1ms' } };
-  return runScenario(readYamlScenario(JSON.stringify({ ...scenario, until: '3s', ...fields }), 'test.yaml'), {
+  return runScenario(readYamlScenario(yamlText({ ...scenario, until: '3s', ...fields }), 'test.yaml'), {
     seed: '1',
   });
 }

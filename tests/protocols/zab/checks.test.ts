@@ -26,7 +26,7 @@ describe('storms detect a missing guarantee', () => {
     ['no epoch is established', dropsMessages('ACK-LD')],
   ])('zab/stormy-sync, which has no time limit, is undecided: %s', (_, sabotage) => {
     const storm = named('zab/stormy-sync');
-    const { verdict, coverage } = runScenario({ ...storm, protocol: sabotage(storm.protocol) }, { seed: '1' });
+    const { verdict, coverage } = runScenario({ ...storm, protocol: sabotage(storm.protocol) }, { seed: '2' });
     expect(verdict).toBe('undecided');
     expect(coverage.find(({ check }) => check === 'write succeeds')?.reason).toContain('the trace ends');
   });

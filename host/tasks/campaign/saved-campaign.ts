@@ -71,9 +71,10 @@ function closeness(wanted: CampaignKey, { scenario }: CampaignKey): number {
  * Reports a campaign of earlier rules, and moves its file out of the way of the new one. Runs of different rules are never
  * added up.
  *
- * @returns the repros of its failures
+ * @returns the repros of its failures. The first one of each property is searched for again if its run now passes.
  */
-export async function retireCampaign(saved: SavedCampaign, file: CampaignFile, { log }: Task): Promise<Repro[]> {
+export async function retireCampaign(saved: SavedCampaign, file: CampaignFile, task: Task): Promise<Repro[]> {
+  const { log } = task;
   const { runs, failures } = saved.tally;
   const kept = saved.path === file.path ? keepAside(saved.path) : saved.path;
   log(
@@ -84,5 +85,22 @@ export async function retireCampaign(saved: SavedCampaign, file: CampaignFile, {
   const { readRepro } = await import('../../../analysis/diagnosis/repro/repro.js');
   const { reproText } = await import('../../../analysis/diagnosis/repro/repro-text.js');
   // The reader of repros converts their spellings.
-  return failures.flatMap(({ repro }) => (repro === null ? [] : readRepro(reproText(repro), kept)));
+  const repros = failures.flatMap(({ repro }) => (repro === null ? [] : readRepro(reproText(repro), kept)));
+  const current: Repro[] = [];
+  for (const repro of repros) {
+    const isFirst = repros.find(({ property }) => property === repro.property) === repro;
+    current.push(isFirst ? await withTodaysRules(repro, task) : repro);
+  }
+  return current;
+}
+
+/** Returns a run that shows a saved failure under today's rules, as `replay` finds it, or else the saved run. */
+async function withTodaysRules(repro: Repro, task: Task): Promise<Repro> {
+  const { findAgain } = await import('./search-again.js');
+  const { executor, signal } = task;
+  // The campaign repeats the saved run, and then reports a runaway handler or a plan that no longer fits.
+  const outcome = await executor.submit({ kind: 'variation', repro }, { signal }).catch(() => null);
+  if (outcome === null || outcome.failure?.property === repro.property) return repro;
+  const { failures } = await findAgain(repro, undefined, task);
+  return failures.find(({ property }) => property === repro.property)?.repro ?? repro;
 }

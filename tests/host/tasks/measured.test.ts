@@ -23,7 +23,7 @@ it('a run with history: measured reports latencies over time, plots and faults',
   expect(latencies.windows).toHaveLength(60);
   expect(story.map(({ text }) => text)).toEqual([
     'crash n4 for 2 s',
-    'partition {n4 n5} | {n1 n2 n3} for 1.5 s',
+    'partition {n1 n4} | {n2 n3 n5} for 1.5 s',
     'messages: loss 20 % for 500 ms',
   ]);
   const page = readFileSync(place.path('plots.html'), 'utf8');

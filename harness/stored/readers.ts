@@ -56,7 +56,8 @@ export function mayHaveMicroseconds(text: string, { name, importedFrom }: Unknow
 }
 
 export function microsecondsText(file: string, paths: readonly string[]): string {
-  return `${file}: reading ${paths.join(', ')} as microseconds, which earlier releases wrote; add a unit such as us or ms`;
+  const others = paths.length > 1 ? ` and ${paths.length - 1} more` : '';
+  return `${file}: reading ${paths[0]}${others} as microseconds, which earlier releases wrote; add a unit such as us or ms`;
 }
 
 /** Converts the faults of a scenario. A scenario in TypeScript has no other reader. */

@@ -82,7 +82,10 @@ export class ScenarioWriter {
     const clients = { ...clientsOf(deployment), ...(!statesKeys && { keys: KEYS_MAX }) };
     const fields = { nodes: deployment.nodes, groupSize: plan.fleet.groupSize, clients };
     const until = msText(deployment.fleet.until);
-    return { target: this.pathOf(plan, ''), source: stringify({ ...this.headerOf(plan), ...fields, until }) };
+    return {
+      target: this.pathOf(plan, ''),
+      source: stringify(scenarioFields.withUnits({ ...this.headerOf(plan), ...fields, until })),
+    };
   }
 
   /** Returns the start of a placement's scenario, without faults or spares. */
@@ -127,12 +130,12 @@ export class ScenarioWriter {
       ...(addsRefill(prepared) && { refillsWipedFollowers: true }),
       ...plan.protocol.options,
     };
-    return {
+    return scenarioFields.withUnits({
       ...this.headerOf(plan, traits),
       ...(Object.keys(options).length > 0 && { options }),
       ...placedScenario(deployment, members),
       ...(asksNearest(prepared) && { clients: { ...clientsOf(deployment), target: 'nearest' } }),
-    };
+    });
   }
 
   private headerOf(plan: TracePlan, traits?: ProtocolTraits): object {
@@ -172,5 +175,5 @@ function labelOf({ protocol, fleetSettings }: TracePlan): string {
 function usualCheck(protocol: string): object | undefined {
   const usual = `${protocolNamed(protocol).name}/happy-path`;
   const scenario = catalogue.find(({ name }) => name === usual);
-  return scenario?.kind === 'scenario' ? scenarioFields.withUnits(scenario.input).check : undefined;
+  return scenario?.kind === 'scenario' ? scenario.input.check : undefined;
 }

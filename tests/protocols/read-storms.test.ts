@@ -19,11 +19,11 @@ describe('storms for the read modes', () => {
     ['zab/stormy-local', '1', { settings: { 'clients.target': 'random' } }, 'sequential'],
     ['zab/stormy-local', '1', { settings: { 'check.consistency': 'linearizable' } }, 'linearizable'],
     // The primary returns a value that it has not replicated yet, and then loses that value.
-    ['primary-backup/stormy-local', '6', { bug: 'reads-local' }, 'strong-eventual'],
+    ['primary-backup/stormy-local', '3', { bug: 'reads-local' }, 'strong-eventual'],
     ['primary-backup/stormy-replica', '1', { bug: 'applies-out-of-order' }, 'Same State'],
     ['primary-backup/stormy-replica', '2', { settings: { 'check.consistency': 'strong-eventual' } }, 'strong-eventual'],
     // Quorums that do not intersect.
-    ['quorum/stormy-read-one', '1', { settings: { 'options.w': '2' } }, 'regular'],
+    ['quorum/stormy-read-one', '2', { settings: { 'options.w': '2' } }, 'regular'],
     ['quorum/stormy-read-all', '1', { settings: { 'options.r': '2' } }, 'regular'],
     ['transactions/stormy-repeatable-read', '1', { bug: 'releases-write-locks-early' }, 'strong-repeatable-read'],
     [

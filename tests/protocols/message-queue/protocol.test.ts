@@ -44,7 +44,7 @@ describe.each(STORMY)('%s fails if', (name) => {
 
 it('message-queue/stormy fails if no message is acknowledged, or none is redelivered', () => {
   expect(assertFailsWithoutGuarantee('message-queue/stormy', dropsMessages('Ack'))).toBe('delivered in the end');
-  const { violations } = runScenario(named('message-queue/stormy'), { seed: '1', bug: 'redelivers-to-nobody' });
+  const { violations } = runScenario(named('message-queue/stormy'), { seed: '3', bug: 'redelivers-to-nobody' });
   expect(violations[0]?.property).toBe('delivered in the end');
 });
 

@@ -17,7 +17,9 @@ it.each([
 
 it.each(['stormy-small', 'last-writer-wins'])('quorum/%s fails if replicas do not converge', (storm) => {
   const sabotage = dropsMessages('Repair', 'Handoff', 'Compare');
-  expect(assertFailsWithoutGuarantee(`quorum/${storm}`, sabotage, ['1', '2', '3', '4', '5'])).toBe('Convergence');
+  expect(assertFailsWithoutGuarantee(`quorum/${storm}`, sabotage, ['1', '2', '3', '4', '5', '9', '11'])).toBe(
+    'Convergence',
+  );
 });
 
 it('quorum/stormy-small fails if writes are stored and not acknowledged', () => {

@@ -95,8 +95,7 @@ describe('membership changes in a simulation', () => {
     for (let seed = 1; seed <= 8; seed += 1) {
       const { added } = drawSwarm(scenario, `${seed}`);
       const { verdict, violations, result } = runScenario(scenario, { seed: `${seed}`, ...added });
-      // In seed 4, one of the storm's triggers fires too late for progress to be checked.
-      expect(verdict, `seed ${seed}: ${JSON.stringify(violations)}`).toBe(seed === 4 ? 'undecided' : 'ok');
+      expect(verdict, `seed ${seed}: ${JSON.stringify(violations)}`).toBe('ok');
       for (const [mark, count] of result.marks) reached.set(mark, (reached.get(mark) ?? 0) + count);
     }
     for (const mark of [

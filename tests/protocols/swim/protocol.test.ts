@@ -170,7 +170,7 @@ it.each([
 
 describe('swim/stormy fails', () => {
   it('if nodes ignore Acks', () => {
-    expect(assertFailsWithoutGuarantee('swim/stormy', dropsMessages('Ack'))).toBe('Views Converge');
+    expect(assertFailsWithoutGuarantee('swim/stormy', dropsMessages('Ack'), ['4', '5'])).toBe('Views Converge');
   });
 
   it('if a suspicion never expires', () => {

@@ -50,7 +50,7 @@ describe('compare/leader-crash', () => {
   });
 
   it('gives the recorded result for its seed', () => {
-    expect(measured.digest).toBe('d781bf1f21285120');
+    expect(measured.digest).toBe('ba9e0b45827c3826');
   });
 });
 

@@ -64,7 +64,8 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
   const { failure = campaign.failure, outsideState } = campaign.failure
     ? {}
     : await findFailurePerNode(scenario, runs, bug);
-  if (failure === undefined) warnOfUnreliableSeeds(options);
+  // The saved seeds run first, so they have passed unless the failure is theirs.
+  if (failure === undefined || file?.seeds().includes(failure.outcome.seed) === false) warnOfUnreliableSeeds(options);
   const found = failure ?? (await concludeTest(system, campaign, askedOf(scenario, options, campaign), outsideState));
   if (found === undefined) return;
   const small = failure === undefined ? null : await shrunk(failure.scenario, failure.outcome.repro!);

@@ -18,12 +18,12 @@ it('a run with history: measured reports latencies over time, plots and faults',
     readonly latencies: { readonly all: { readonly p99: number }; readonly windows: readonly unknown[] };
     readonly story: readonly { readonly text: string }[];
   } & Record<'digest' | 'files', unknown>;
-  expect([digest, files]).toEqual(['b64e692bedb6bfb9', ['plots.html']]);
+  expect([digest, files]).toEqual(['c2b90f35ac0075c5', ['plots.html']]);
   expect(latency.p99).toBe(latencies.all.p99);
   expect(latencies.windows).toHaveLength(60);
   expect(story.map(({ text }) => text)).toEqual([
     'crash n4 for 2 s',
-    'partition {n4 n5} | {n1 n2 n3} for 1.5 s',
+    'partition {n1 n4} | {n2 n3 n5} for 1.5 s',
     'messages: loss 20 % for 500 ms',
   ]);
   const page = readFileSync(place.path('plots.html'), 'utf8');

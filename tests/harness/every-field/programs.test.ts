@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { fuzzSeed } from '../../../analysis/search/index.js';
+import { claimsOf } from '../../../harness/description/claims.js';
 import { inMacrotask } from '../../../programs/index.js';
 import { scenarioOf } from '../../programs/programs.js';
 
@@ -28,4 +29,25 @@ it('swarm.tolerates.splitWrites', async () => {
   expect((await firstSeed('no', false)).verdict).toBe('ok');
   const twin = await firstSeed('yes', true);
   expect([twin.verdict, twin.reach!.done.claims]).toEqual(['ok', ['swarm.tolerates.splitWrites']]);
+});
+
+it('20 seeds try every claim about the disks and the versions of programs', async () => {
+  const main = `const fs = require('fs'), log = fs.openSync('log', 'a');
+    setInterval(() => { fs.writeSync(log, 'x'); try { fs.fsyncSync(log); } catch {} }, 50);`;
+  const swarm = {
+    permanent: true,
+    wipes: true,
+    upgrade: { options: { VERSION: '2' }, rollback: 'always' },
+    disk: true,
+    tolerates: { lostWrites: true, tornWrites: true, reorderedWrites: true, slowSyncs: true, failedSyncs: true },
+    kinds: ['shutdown'],
+  };
+  const scenario = scenarioOf({ 'main.js': main }, { nodes: 3, until: '2s', swarm, define: { env: { VERSION: '1' } } });
+  const tried = new Set<string>();
+  for (let seed = 1; seed <= 20; seed++) {
+    const { message, reach } = await inMacrotask(() => fuzzSeed(scenario, `${seed}`, { settings: {} }));
+    expect(message).toBeNull();
+    for (const setting of reach!.done.claims ?? []) tried.add(setting);
+  }
+  expect(tried).toEqual(new Set(claimsOf(scenario).map(({ setting }) => setting)));
 });

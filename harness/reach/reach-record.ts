@@ -66,16 +66,7 @@ export class ReachRecord {
   }: Pick<ScenarioRun, 'result' | 'added' | 'boundaries' | 'coverage' | 'verdict'>): this {
     this.isEntryChecked ||= boundaries?.some(({ part }) => part === entryOf(this.scenario).name) === true;
     this.takeFacts(result);
-    const assumptions = [
-      ...assumptionsTriedIn(this.scenario, result),
-      ...assumptionsTriedOn(this.disksOfServers(result.activity?.writtenDisks ?? []), {
-        scenario: this.scenario,
-        added,
-      }),
-    ];
-    this.takeAssumptions(assumptions);
-    // An undecided run has not shown that the system tolerates its faults.
-    if (verdict !== 'undecided') this.takeClaims({ faults: result.struckFaults, assumptions, added });
+    this.takeInjected({ result, added, verdict });
     for (const mark of nodeKindOf(this.scenario.protocol).logMarks ?? [])
       if (result.marks.has(mark)) this.set('logMarks').add(mark);
     for (const mark of factsOf(this.scenario).possible.recoveryMarks ?? [])
@@ -155,6 +146,15 @@ export class ReachRecord {
 
   private raise(metric: ScaleMetric, value: number): void {
     if (value > (this.scale[metric] ?? 0)) this.scale[metric] = value;
+  }
+
+  private takeInjected({ result, added, verdict }: Pick<ScenarioRun, 'result' | 'added' | 'verdict'>): void {
+    const { scenario } = this;
+    const disks = this.disksOfServers(result.activity?.writtenDisks ?? []);
+    const assumptions = [...assumptionsTriedIn(scenario, result), ...assumptionsTriedOn(disks, { scenario, added })];
+    this.takeAssumptions(assumptions);
+    // An undecided run has not shown that the system tolerates its faults.
+    if (verdict !== 'undecided') this.takeClaims({ faults: result.struckFaults, assumptions, added });
   }
 
   private takeAssumptions(names: readonly string[]): void {

@@ -56,7 +56,7 @@ function serve(node, ref, result): void {
  * A service that no fault can harm, because each node answers alone. Its nodes also write to their disks and exchange
  * heartbeats, from which they notice every kind of fault.
  */
-export const canary = defineProtocol<any>({
+export const canary = defineProtocol({
   name: 'canary',
   options: { version: 1 },
   marks: ['written', 'trouble'],

@@ -33,7 +33,7 @@ it('swarm.tolerates.splitWrites', async () => {
 
 it('20 seeds try every claim about the disks and the versions of programs', async () => {
   const main = `const fs = require('fs'), log = fs.openSync('log', 'a');
-    setInterval(() => { fs.writeSync(log, 'x'); try { fs.fsyncSync(log); } catch {} }, 50);`;
+    setInterval(() => { fs.writeSync(log, 'x'); fs.fsync(log, () => {}); }, 50);`;
   const swarm = {
     permanent: true,
     wipes: true,

@@ -160,7 +160,7 @@ export const ROWS_OF_PROGRAMS: Readonly<Record<string, string>> = {
 /** The fields that describe the system, its workload or the report, or that only limit faults and checks. */
 // oxfmt-ignore
 export const FIELDS_WITHOUT_DEMAND = [
-  'name', 'summary', 'teaches', 'importedFrom', 'nodes', 'parts', 'groupSize', 'standby', 'zones', 'options', 'nodeOptions', 'state', 'bug',
+  'name', 'summary', 'teaches', 'importedFrom', 'published', 'nodes', 'parts', 'groupSize', 'standby', 'zones', 'options', 'nodeOptions', 'state', 'bug',
   'clients', 'script', 'survivable', 'continueAfterViolation', 'until', 'budget', 'history', 'latencyWindow', 'allowStuck',
   'notChecked', 'expects', 'swarm.faultsMax', 'swarm.strategies.as-written',
 ];

@@ -4,7 +4,7 @@ import { defineProtocol, ms } from '../../../engine/index.js';
 import { defineScenario } from '../../../harness/index.js';
 
 /** The first node copies each write to a backup, and replaces a silent backup by the other node. */
-const withSpare = defineProtocol<any>({
+const withSpare = defineProtocol({
   name: 'spare',
   bugs: { 'keeps-dead-backup': { summary: 'The primary never switches to the spare.', property: 'progress' } },
   durable: () => ({ backup: 0 }),

@@ -59,7 +59,7 @@ test('the key steps show stored bytes by their length and their text', async () 
   const scenario = scenarioOf({ 'adapter.js': program }, { nodes: 1, define: { library: true }, swarm: {} });
   const { repro } = await inMacrotask(() => fuzzSeed(scenario, '1', { settings: {} }));
   const { keySteps, suspects } = await inMacrotask(() => keyFindingsOf(scenario, repro!, {}));
-  expect(keySteps.at(-1)!.says).toContain('storage.append(<200 bytes>, <14 bytes: term=2 vote=n1>)');
+  expect(keySteps.at(-1)!.says).toContain('storage.append(<200 bytes #7c45>, <14 bytes: term=2 vote=n1>)');
   expect(suspects[0]).toMatchObject({ line: 3, says: 'fails at n1' });
 });
 

@@ -225,7 +225,7 @@ export const scenarios = scenariosOf(bully, [
       { do: 'crash', target: { random: 1 }, at: '500ms', for: '150ms', times: 5, every: '1900ms' },
       // Repeatedly isolate the highest node, and also isolate n4 just after it starts the resulting election.
       { do: 'partition', shape: { isolate: 'n5' }, at: '900ms', for: '700ms', times: 11, every: '1s' },
-      ...Array.from({ length: 11 }, (_, i) => ({
+      ...Array.from({ length: 10 }, (_, i) => ({
         ...({ do: 'partition', shape: { isolate: 'subject' }, after: '20ms', for: '600ms' } as const),
         when: { mark: 'election', node: 'n4', from: `${1600 + 1000 * i}ms` },
       })),

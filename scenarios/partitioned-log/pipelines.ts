@@ -8,16 +8,16 @@ function withDelivery(delivery: Delivery): Fields {
   return pipelineThrough('send', { protocol: partitionedLog, nodes: 6, options: { delivery, promise: delivery } });
 }
 
-function withConsumerCrash(delivery: Delivery, when: { sent: string } | { delivered: string }): Fields {
+function withConsumerCrash(delivery: Delivery, when: ({ sent: string } | { delivered: string }) & { nth: number }): Fields {
   return {
     ...withDelivery(delivery),
-    faults: [{ do: 'crash', target: 'subject', when: { ...when, nth: 5 }, for: '500ms' }],
+    faults: [{ do: 'crash', target: 'subject', when, for: '500ms' }],
     check: { workload: 'pipeline', settle: '1s' },
     until: '2s',
   };
 }
 
-const AFTER_THE_WRITE = { sent: 'request:invalidate' };
+const AFTER_THE_WRITE = { sent: 'request:invalidate', nth: 5 };
 
 export const scenarios: readonly SystemDefinition[] = [
   {
@@ -28,7 +28,8 @@ export const scenarios: readonly SystemDefinition[] = [
     expects: { violation: 'duplicated' },
   },
   {
-    ...withConsumerCrash('at-most-once', { delivered: 'Committed' }),
+    // A later commit may belong to a record that is already done.
+    ...withConsumerCrash('at-most-once', { delivered: 'Committed', nth: 1 }),
     name: 'partitioned-log/pipeline-loses',
     summary: 'A consumer crashes after committing its offset, but before writing to the database. A row is lost.',
     teaches: 'Committing first trades duplicates for loss. The log still has the record, but nobody reads it again.',

@@ -141,7 +141,7 @@ export const stormy: ScenarioDefinition = {
   faults: [
     { do: 'crash', target: { random: 1 }, at: '300ms', for: '70ms', times: 30, every: '170ms' },
     { do: 'crash', target: 'coordinator', at: '450ms', for: '300ms', times: 12, every: '530ms' },
-    { do: 'crash', target: 'all', when: { mark: 'new-coordinator', nth: 9 }, for: '200ms' },
+    { do: 'crash', target: 'all', when: { mark: 'new-coordinator', nth: 3 }, for: '200ms' },
   ],
   progress: '2s',
   // An abort also counts as a reply, so the `progress` check alone would accept a protocol that always aborts.

@@ -10,7 +10,7 @@ const SEEDS_MAX = 100;
 
 /** The replies that carry data. Bully's `elect` always returns true, and the generals have no clients. */
 const CORE_REPLIES: Readonly<Record<string, readonly string[]>> = {
-  raft: ['cas', 'read'],
+  raft: ['cas', 'read', 'transferLeadership'],
   paxos: ['propose'],
   bully: [],
   zab: ['cas', 'read'],

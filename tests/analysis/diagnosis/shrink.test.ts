@@ -104,7 +104,7 @@ it(
 // Each of these takes more than ten seconds, so the second runs only with `SOAK=2`.
 it.each(
   [
-    ['raft/stormy-snapshots', 'trusts-log-behind-snapshot', '99'],
+    ['raft/stormy-snapshots', 'trusts-log-behind-snapshot', '4'],
     ['multi-paxos/stormy-reconfiguration', 'leaves-window', '1'],
   ].slice(0, SOAK),
 )('escapes a local minimum and reaches the reference size in %s', { timeout: 300_000 }, async (name, bug, seed) => {
@@ -117,7 +117,7 @@ it('starts by switching to a seed that fails earlier', async () => {
   const [scenario, found, { repro }] = await shrunk(
     'raft/stormy-snapshots',
     'trusts-log-behind-snapshot',
-    '99',
+    '4',
     100,
     UNIFORM,
   );
@@ -203,7 +203,7 @@ it('gives the same result and run count for any number of workers', async () => 
 });
 
 it('uses default choices before the recovery period, and random choices during it', async () => {
-  const [scenario, , { repro }] = await shrunk('quorum/stormy-small', 'hashes-keys-only', '16', 750, UNIFORM);
+  const [scenario, , { repro }] = await shrunk('quorum/stormy-small', 'hashes-keys-only', '1', 750, UNIFORM);
   expect(repro.others).toBe('default');
   const lastAsked = Math.max(...repro.plan!.script!.map(({ at }) => at));
   const [reseed] = readRepro(reproText(repro), 'small.json').interventions!;

@@ -49,9 +49,9 @@ export class ProtocolFault extends Error {
   }
 }
 
-/** The error text for a draft that is used after its step has ended. */
+/** The error text for a draft that is used after its step, and can no longer stand for its object. */
 export const OUTLIVED =
-  'a stale reference to state from an earlier step; copy such values before storing them, e.g. { ...entry }';
+  'a second reference to a part of the state that changes; store a copy made with clone, or the key of that part';
 
 /** Thrown when a draft is used after its step has ended. */
 export class OutlivedDraft extends Error {
@@ -76,10 +76,6 @@ export function asProtocolFault(error: unknown, what: string): unknown {
   return new ProtocolFault('no-exceptions', `${what} ${happened}`, { cause: error });
 }
 
-const CLONE_ADVICE =
-  ' With a simulated disk, and in recorded mode (which the visualizer uses), a handler sees its state through ' +
-  'copy-on-write drafts, and structuredClone cannot copy those. Use clone() from splitbrain instead';
-
 /**
  * Formats a thrown value. JavaScript can throw any value, including values on which `String` fails, such as
  * `Object.create(null)`.
@@ -87,9 +83,7 @@ const CLONE_ADVICE =
 export function textOfThrown(error: unknown): string {
   try {
     if (!(error instanceof Error)) return String(error);
-    // Received messages are frozen with immer. Its error text depends on NODE_ENV and is minified in production.
-    if (error.message.startsWith('[Immer]')) return 'TypeError: Cannot modify a Map or Set from a received message';
-    return `${error.name}: ${error.message}${error.name === 'DataCloneError' ? CLONE_ADVICE : ''}`;
+    return `${error.name}: ${error.message}`;
   } catch {
     return 'a value that cannot be converted to a string';
   }

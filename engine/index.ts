@@ -43,6 +43,7 @@ export {
   type DurableOf,
   type Message,
   type MessageOfType,
+  type InboundMessage,
   type MessageType,
   type NodeId,
   type OptionsOf,

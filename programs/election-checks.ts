@@ -119,7 +119,7 @@ function onStableSamples(
   return invariant<ProgramsShape, SampleMemory>({
     ...check,
     memory: () => ({
-      own: check.memory(),
+      own: check.memory?.(),
       answers: new Map(),
       changedAt: 0,
       doubt: null,

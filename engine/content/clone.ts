@@ -3,18 +3,18 @@ import type { DeepWritable } from '../protocol/shape.js';
 import { ContentWalker, locateProblem } from './content-walker.js';
 
 /**
- * Returns a deep copy of plain data, with `readonly` removed from its type. Use it to store part of a received message
- * in a node's state, or to take a snapshot of the state. Unlike `structuredClone`, it works in every execution mode.
+ * Returns a deep copy of plain data, with `readonly` removed from its type. Use it to take a snapshot of a node's
+ * state, or to get a copy of its options that you may modify.
  *
  * In a handler, a value that is not plain data causes a `plain-data` violation.
  * @example
  * ```ts
  * import { clone } from 'splitbrain';
  *
- * const received: { readonly entries: readonly number[] } = { entries: [1, 2] };
- * const log: number[] = clone(received.entries);
+ * const options: { readonly entries: readonly number[] } = { entries: [1, 2] };
+ * const log: number[] = clone(options.entries);
  * log.push(3);
- * received.entries; // => [1, 2]
+ * options.entries; // => [1, 2]
  * ```
  */
 export function clone<T>(value: T): DeepWritable<T> {

@@ -1,10 +1,23 @@
 import { isObject } from '../../base/objects.js';
-import { isBytes } from './bytes.js';
+import { isBytes, sameBytes } from './bytes.js';
 import { OutlivedDraft } from '../../base/errors.js';
 
-/** The state shared by all drafts created during one step. The drafts are valid until `over` is set. */
+/**
+ * Decides whether a draft may be used after its step, as when a handler has moved it from `durable` to a `volatile` that
+ * is not drafted. Such a draft acts as a copy, which is right only as long as nobody could notice the difference.
+ */
+export interface DraftKeeper {
+  /** The objects of which a step has made a newer version. */
+  readonly superseded: WeakSet<object>;
+  /** True if the object is still part of the drafted state. */
+  holds(object: object): boolean;
+}
+
+/** The state shared by all drafts created during one step. */
 export interface DraftScope {
   over: boolean;
+  /** Without a keeper, the drafts are invalid once `over` is set. */
+  readonly keeper: DraftKeeper | undefined;
   /** The copies of byte arrays that the handler has been given, each with its original and its container. */
   byteCopies: Map<object, { readonly original: Uint8Array; readonly parent: AnyContainerDraft }> | null;
   /** The objects that `resultOf` has visited since it started to guard against cycles, or null before then. */
@@ -19,7 +32,7 @@ export interface DraftScope {
 export interface AnyContainerDraft {
   readonly step: DraftScope;
   latest(): object;
-  changing(): object;
+  copied(): object;
   result(): object;
 }
 
@@ -35,7 +48,21 @@ export function partOf(value: object): AnyContainerDraft | undefined {
  * returned unchanged.
  */
 export function behindDraft(value: object): object {
-  return partOf(value)?.latest() ?? value;
+  const part = partOf(value);
+  if (part === undefined) return value;
+  keepModifiedBytes(part.step);
+  return part.latest();
+}
+
+/** Makes the modified byte arrays part of the state. Those left in `byteCopies` revert to their originals. */
+export function keepModifiedBytes({ byteCopies, modified }: DraftScope): void {
+  if (byteCopies === null) return;
+  for (const [copy, { original, parent }] of byteCopies) {
+    if (sameBytes(original, copy)) continue;
+    parent.copied();
+    modified?.push(original);
+    byteCopies.delete(copy);
+  }
 }
 
 /** A linked list of the drafts created for an object's children, newest first. */
@@ -64,7 +91,7 @@ export abstract class ContainerDraft<Container extends object, Key> implements A
   private places: Key[] | null = null;
 
   constructor(
-    private readonly original: Container,
+    private original: Container,
     private readonly parent: AnyContainerDraft | null,
     readonly step: DraftScope,
   ) {}
@@ -78,14 +105,27 @@ export abstract class ContainerDraft<Container extends object, Key> implements A
   }
 
   latest(): Container {
-    if (this.step.over) throw new OutlivedDraft();
+    if (this.step.over && this.isStale()) throw new OutlivedDraft();
     return this.copy ?? this.original;
+  }
+
+  private isStale(): boolean {
+    const { keeper } = this.step;
+    return keeper === undefined || (this.copy === null && keeper.superseded.has(this.original));
   }
 
   /** Returns the writable copy, creating it if necessary. */
   changing(): Container {
     if (this.copy !== null) return this.copy;
-    this.parent?.changing();
+    if (this.step.over && (this.step.keeper?.holds(this.original) ?? true)) throw new OutlivedDraft();
+    return this.copied();
+  }
+
+  /** Like `changing`, for an object that changes only because one of its parts does. */
+  copied(): Container {
+    if (this.copy !== null) return this.copy;
+    this.parent?.copied();
+    if (!this.step.over) this.step.keeper?.superseded.add(this.original);
     this.step.modified?.push(this.original);
     const copy = (this.copy = this.copyOf(this.original));
     if (this.drafts !== null) {
@@ -146,10 +186,12 @@ export abstract class ContainerDraft<Container extends object, Key> implements A
     if (isObject(value)) (this.places ??= []).push(key);
   }
 
+  /** Returns the final value. The draft then starts afresh from that value, so it never modifies a finished state. */
   result(): Container {
     const { copy, places } = this;
     if (copy === null) return this.original;
-    this.places = null;
+    this.original = copy;
+    this.copy = this.places = null;
     for (const key of places ?? []) {
       const value = this.read(copy, key);
       if (!isObject(value)) continue;
@@ -169,31 +211,46 @@ const UNGUARDED_DEPTH_MAX = 8;
 /** Replaces the drafts nested in a newly stored object with their final values. */
 function resultOf(value: object, step: DraftScope, depth: number): object {
   const part = partOf(value);
-  if (part !== undefined) return part.result();
+  if (part !== undefined) {
+    if (part.step !== step) keepModifiedBytes(part.step);
+    return part.result();
+  }
   if (depth > UNGUARDED_DEPTH_MAX) step.visited ??= new Set();
   if (step.visited?.has(value) === true) return value;
   if (isBytes(value)) return step.byteCopies?.get(value)?.original ?? value;
   step.visited?.add(value);
-  if (Array.isArray(value)) {
-    const items = value as unknown[];
-    for (let i = 0; i < items.length; i++) {
-      const item = items[i];
-      if (!isObject(item)) continue;
-      const result = resultOf(item, step, depth + 1);
-      if (result !== item) items[i] = result;
-    }
-  } else if (value instanceof Map) {
-    replaceDraftsInMap(value, step, depth);
-  } else {
-    const fields = value as Record<string, unknown>;
-    for (const key in fields) {
-      const member = fields[key];
-      if (!isObject(member)) continue;
-      const result = resultOf(member, step, depth + 1);
-      if (result !== member) fields[key] = result;
-    }
-  }
+  if (Array.isArray(value)) return resultOfList(value, step, depth);
+  if (!(value instanceof Map)) return resultOfFields(value as Record<string, unknown>, step, depth);
+  replaceDraftsInMap(value, step, depth);
   return value;
+}
+
+// A frozen list or object that holds a draft is replaced by a copy.
+
+function resultOfList(list: unknown[], step: DraftScope, depth: number): object {
+  let items = list;
+  for (let i = 0; i < items.length; i++) {
+    const item = items[i];
+    if (!isObject(item)) continue;
+    const result = resultOf(item, step, depth + 1);
+    if (result === item) continue;
+    if (!Object.isExtensible(items)) items = items.slice();
+    items[i] = result;
+  }
+  return items;
+}
+
+function resultOfFields(record: Record<string, unknown>, step: DraftScope, depth: number): object {
+  let fields = record;
+  for (const key in record) {
+    const member = record[key];
+    if (!isObject(member)) continue;
+    const result = resultOf(member, step, depth + 1);
+    if (result === member) continue;
+    if (!Object.isExtensible(fields)) fields = { ...fields };
+    fields[key] = result;
+  }
+  return fields;
 }
 
 function replaceDraftsInMap(map: Map<unknown, unknown>, step: DraftScope, depth: number): void {
@@ -212,4 +269,10 @@ export const PRINTED = Symbol.for('nodejs.util.inspect.custom');
 
 export function printed(this: object): object {
   return behindDraft(this);
+}
+
+/** Prepares the target of a draft's proxy. The target supplies only the prototype and the output of `console.log`. */
+export function asTarget(empty: object): object {
+  (empty as Record<symbol, unknown>)[PRINTED] = printed;
+  return empty;
 }

@@ -89,8 +89,8 @@ export class SetDraft extends CollectionDraft<Set<unknown>> {
 }
 
 /**
- * A draft that behaves like a Map, including for `instanceof`, but is not backed by a native Map. If a future
- * JavaScript version adds a Map method that is missing here, calling it throws instead of treating the map as empty.
+ * A draft that behaves like a Map, including for `instanceof`, but is not backed by a native Map. A test
+ * compares its methods with those of `Map.prototype`. A missing one would throw instead of treating the map as empty.
  */
 export class DraftMap {
   readonly [PART]: MapDraft;
@@ -114,6 +114,16 @@ export class DraftMap {
   set(key: unknown, value: unknown): this {
     this[PART].set(key, value);
     return this;
+  }
+
+  getOrInsert(key: unknown, value: unknown): unknown {
+    if (!this.has(key)) this.set(key, value);
+    return this.get(key);
+  }
+
+  getOrInsertComputed(key: unknown, compute: (key: unknown) => unknown): unknown {
+    if (!this.has(key)) this.set(key, compute(key));
+    return this.get(key);
   }
 
   delete(key: unknown): boolean {
@@ -193,6 +203,34 @@ export class DraftSet {
   forEach(visit: (member: unknown, again: unknown, set: this) => void, self?: unknown): void {
     for (const member of this) visit.call(self, member, member, this);
   }
+
+  union(other: ReadonlySetLike<unknown>): Set<unknown> {
+    return this[PART].latest().union(other);
+  }
+
+  intersection(other: ReadonlySetLike<unknown>): Set<unknown> {
+    return this[PART].latest().intersection(other);
+  }
+
+  difference(other: ReadonlySetLike<unknown>): Set<unknown> {
+    return this[PART].latest().difference(other);
+  }
+
+  symmetricDifference(other: ReadonlySetLike<unknown>): Set<unknown> {
+    return this[PART].latest().symmetricDifference(other);
+  }
+
+  isSubsetOf(other: ReadonlySetLike<unknown>): boolean {
+    return this[PART].latest().isSubsetOf(other);
+  }
+
+  isSupersetOf(other: ReadonlySetLike<unknown>): boolean {
+    return this[PART].latest().isSupersetOf(other);
+  }
+
+  isDisjointFrom(other: ReadonlySetLike<unknown>): boolean {
+    return this[PART].latest().isDisjointFrom(other);
+  }
 }
 
 /**
@@ -206,5 +244,5 @@ for (const [kind, like] of [
   [DraftSet, Set],
 ] as const) {
   Object.setPrototypeOf(kind.prototype, like.prototype as object);
-  Object.assign(kind.prototype, { [PRINTED]: printed });
+  Object.assign(kind.prototype, { constructor: like, [PRINTED]: printed });
 }

@@ -1,8 +1,15 @@
-import { copyBytes, isBytes, sameBytes } from '../content/bytes.js';
+import { copyBytes, isBytes } from '../content/bytes.js';
 import { DraftMap, DraftSet, MapDraft, SetDraft } from './collections.js';
 import { FieldsDraft } from './fields.js';
 import { ListDraft } from './list.js';
-import { partOf, PRINTED, printed, type AnyContainerDraft, type DraftScope } from '../content/container-draft.js';
+import {
+  asTarget,
+  keepModifiedBytes,
+  partOf,
+  type AnyContainerDraft,
+  type DraftKeeper,
+  type DraftScope,
+} from '../content/container-draft.js';
 import { isObjectPrototype } from '../content/object-prototype.js';
 
 /*
@@ -28,29 +35,20 @@ import { isObjectPrototype } from '../content/object-prototype.js';
 /**
  * Creates the draft of `state` for one step.
  * @param modified receives the objects of `state` that the step modifies
+ * @param keeper lets the drafts outlive the step
  */
-export function createDraft<T extends object>(state: T, modified?: object[]): T {
-  return draftOf(state, null, { over: false, byteCopies: null, visited: null, modified, draftOf }) as T;
+export function createDraft<T extends object>(state: T, modified?: object[], keeper?: DraftKeeper): T {
+  return draftOf(state, null, { over: false, keeper, byteCopies: null, visited: null, modified, draftOf }) as T;
 }
 
 /** Ends the step and returns the new state, or the original if nothing changed. */
 export function finishDraft<T extends object>(draft: T): T {
   const part = partOf(draft)!;
   try {
-    if (part.step.byteCopies !== null) keepModified(part.step.byteCopies);
+    keepModifiedBytes(part.step);
     return part.result() as T;
   } finally {
     part.step.over = true;
-  }
-}
-
-/** Makes the modified byte arrays part of the new state. Those left in `copies` revert to their originals. */
-function keepModified(copies: NonNullable<DraftScope['byteCopies']>): void {
-  for (const [copy, { original, parent }] of copies) {
-    if (sameBytes(original, copy)) continue;
-    parent.changing();
-    parent.step.modified?.push(original);
-    copies.delete(copy);
   }
 }
 
@@ -59,9 +57,10 @@ function draftOf(value: object, parent: AnyContainerDraft | null, step: DraftSco
   if (value instanceof Map) return new DraftMap(new MapDraft(value, parent, step));
   if (value instanceof Set) return new DraftSet(new SetDraft(value, parent, step));
   const prototype: unknown = Object.getPrototypeOf(value);
-  if (isObjectPrototype(prototype)) return new Proxy(RECORD, new FieldsDraft(value, parent, step));
+  if (isObjectPrototype(prototype)) return new Proxy(asTarget({}), new FieldsDraft(value, parent, step));
   // `Object.prototype` also has a null prototype, and is reachable as `record.__proto__`, but must not be drafted.
-  if (prototype === null && !isObjectPrototype(value)) return new Proxy(BARE, new FieldsDraft(value, parent, step));
+  if (prototype === null && !isObjectPrototype(value))
+    return new Proxy(asTarget(Object.create(null) as object), new FieldsDraft(value, parent, step));
   if (isBytes(value) && parent !== null) {
     const copy = copyBytes(value);
     (step.byteCopies ??= new Map()).set(copy, { original: value, parent });
@@ -70,10 +69,3 @@ function draftOf(value: object, parent: AnyContainerDraft | null, step: DraftSco
   // The value is not plain data. Return it unchanged; the check at the end of the run reports it.
   return value;
 }
-
-/**
- * The target objects for the proxies. A target supplies only the prototype and the `console.log` output; the proxy
- * handler supplies everything else.
- */
-const RECORD: object = { [PRINTED]: printed };
-const BARE = Object.assign(Object.create(null) as object, RECORD);

@@ -1,10 +1,16 @@
 import { isObject } from '../../base/objects.js';
-import { ContainerDraft, PART } from '../content/container-draft.js';
+import { ContainerDraft, PART, PRINTED } from '../content/container-draft.js';
 
 type Fields = Record<PropertyKey, unknown>;
 
 /** The draft state of a plain object. It also serves as the handler for the object's proxy. */
 export class FieldsDraft extends ContainerDraft<object, PropertyKey> implements ProxyHandler<object> {
+  /**
+   * True after `Object.freeze`, `seal` or `preventExtensions`. JavaScript then demands that the proxy agrees with its
+   * target, so the target gets every field and decides which changes are allowed.
+   */
+  protected isLocked = false;
+
   protected copyOf(original: object): object {
     if (Object.getPrototypeOf(original) === null) return Object.assign(Object.create(null) as object, original);
     // Spread syntax gives each copy of a copy a new V8 hidden class, which slows down all code that reads the state. It
@@ -33,12 +39,18 @@ export class FieldsDraft extends ContainerDraft<object, PropertyKey> implements 
     return isObject(value) ? this.member(key, value) : value;
   }
 
-  set(_: object, key: PropertyKey, value: unknown): boolean {
-    if (!this.isThere(key, value) || (value === undefined && !(key in this.latest()))) this.put(key, value);
+  set(target: object, key: PropertyKey, value: unknown): boolean {
+    if (this.isLocked && !Reflect.set(target, key, value)) return false;
+    return this.store(key, value);
+  }
+
+  private store(key: PropertyKey, value: unknown): boolean {
+    if (!this.isThere(key, value) || (value === undefined && !Object.hasOwn(this.latest(), key))) this.put(key, value);
     return true;
   }
 
-  deleteProperty(_: object, key: PropertyKey): boolean {
+  deleteProperty(target: object, key: PropertyKey): boolean {
+    if (this.isLocked && !Reflect.deleteProperty(target, key)) return false;
     if (Object.hasOwn(this.latest(), key)) delete (this.changing() as Fields)[key];
     return true;
   }
@@ -52,21 +64,29 @@ export class FieldsDraft extends ContainerDraft<object, PropertyKey> implements 
   }
 
   getOwnPropertyDescriptor(target: object, key: PropertyKey): PropertyDescriptor | undefined {
+    if (this.isLocked) return Reflect.getOwnPropertyDescriptor(target, key);
     if (!Object.hasOwn(this.latest(), key)) return undefined;
     return { value: this.get(target, key), writable: true, enumerable: true, configurable: true };
   }
 
-  // Returning false from these traps makes JavaScript throw a TypeError.
-
-  defineProperty(): boolean {
-    return false;
+  /** Refuses a field that is not plain data: an accessor, or a hidden or read-only field. */
+  defineProperty(target: object, key: PropertyKey, descriptor: PropertyDescriptor): boolean {
+    const field = { ...this.getOwnPropertyDescriptor(target, key), ...descriptor };
+    if ('get' in field || 'set' in field) return false;
+    const isOrdinary = field.writable === true && field.enumerable === true && field.configurable === true;
+    const isAllowed = this.isLocked ? Reflect.defineProperty(target, key, descriptor) : isOrdinary;
+    return isAllowed && this.store(key, field.value);
   }
 
-  setPrototypeOf(): boolean {
-    return false;
+  /** An object with another prototype is not plain data. */
+  setPrototypeOf(target: object, prototype: object | null): boolean {
+    return prototype === Object.getPrototypeOf(target);
   }
 
-  preventExtensions(): boolean {
-    return false;
+  preventExtensions(target: object): boolean {
+    Reflect.deleteProperty(target, PRINTED);
+    for (const key of this.ownKeys()) Reflect.defineProperty(target, key, this.getOwnPropertyDescriptor(target, key)!);
+    this.isLocked = true;
+    return Reflect.preventExtensions(target);
   }
 }

@@ -1,14 +1,9 @@
 import { isObject } from '../../base/objects.js';
 import { FieldsDraft } from './fields.js';
-import { PRINTED, printed, type AnyContainerDraft, type DraftScope } from '../content/container-draft.js';
+import { asTarget, type AnyContainerDraft, type DraftScope } from '../content/container-draft.js';
 
 type List = unknown[];
 type Visit<Result> = (item: unknown, index: number, list: object) => Result;
-
-/**
- * The shared target of all array proxies. It makes `Array.isArray` return true and supplies the `console.log` output.
- */
-const TARGET: object = Object.assign([], { [PRINTED]: printed });
 
 /**
  * The draft state of an array, and the handler of its proxy.
@@ -23,7 +18,7 @@ export class ListDraft extends FieldsDraft {
 
   constructor(original: List, parent: AnyContainerDraft | null, step: DraftScope) {
     super(original, parent, step);
-    this.draft = new Proxy(TARGET, this);
+    this.draft = new Proxy(asTarget([]), this);
   }
 
   protected override copyOf(original: object): object {
@@ -58,7 +53,7 @@ export class ListDraft extends FieldsDraft {
   override getOwnPropertyDescriptor(target: object, key: PropertyKey): PropertyDescriptor | undefined {
     const descriptor = super.getOwnPropertyDescriptor(target, key);
     // A property that is non-configurable on the proxy's target must be reported as non-configurable.
-    return key === 'length' ? { ...descriptor, enumerable: false, configurable: false } : descriptor;
+    return key === 'length' && !this.isLocked ? { ...descriptor, enumerable: false, configurable: false } : descriptor;
   }
 
   private get list(): List {
@@ -77,6 +72,7 @@ export class ListDraft extends FieldsDraft {
   }
 
   push(...items: readonly unknown[]): number {
+    if (this.isLocked) return Array.prototype.push.call(this.draft, ...items);
     for (const item of items) this.put(this.list.length, item);
     return this.list.length;
   }

@@ -1,4 +1,3 @@
-import { freeze } from 'immer';
 import { assert } from '../../base/errors.js';
 import type { ConfigurationFacts } from '../protocol/configuration.js';
 import type { Endpoint, EventId, PendingIndex } from './numbers.js';
@@ -69,8 +68,6 @@ export class Kernel {
   /** Null unless `recordsFates` is set. */
   fates: RequestFates | null = null;
   readonly statistics: Statistics = { steps: 0, sent: 0, delivered: 0, dropped: 0, bytes: 0, syncs: 0 };
-  /** True in recorded mode, in which every value that leaves a node is frozen. */
-  readonly recorded: boolean;
   /** True if states are immutable values that can be inspected and restored later. */
   readonly valueStates: boolean;
   /**
@@ -111,8 +108,8 @@ export class Kernel {
     this.until = config.until;
     this.choices = new Choices(config.seed, config.choices, () => this.now);
     // State changes can be traced only if states are immutable values.
-    this.recorded = config.executionMode === 'recorded' || config.trace === 'states';
-    this.valueStates = this.recorded || config.live === true;
+    const isRecorded = config.executionMode === 'recorded' || config.trace === 'states';
+    this.valueStates = isRecorded || config.live === true;
     this.countsMessages = config.live === true || (config.interventions ?? []).some((one) => 'message' in one);
     const nameOf = (index: number): string => this.endpointName(index);
     const isTraced = (config.trace ?? 'off') !== 'off' || config.compare === true;
@@ -124,7 +121,7 @@ export class Kernel {
     this.walker =
       config.digest === 'header'
         ? new ContentCopier()
-        : new ContentWalker(this.digest, this.drafts, this.trace?.tape ?? null, this.recorded);
+        : new ContentWalker(this.digest, this.drafts, this.trace?.tape ?? null, isRecorded);
     this.network = new Network(network, this.choices, nameOf, types);
     this.clocks = new Clocks(nodes.count, config.clocks ?? {}, this.choices, nameOf);
     // When an event is hashed, only the index of its name goes into the digest. The text of each name is therefore
@@ -233,8 +230,7 @@ export class Kernel {
   copy(value: unknown, kind: string, what: () => string): Plain {
     try {
       // Pass a negative number, so that the walker uses it only as an optimization hint and not as a message type.
-      const copy = this.walker.copy(value, ~kind.length);
-      return this.recorded ? freeze(copy, true) : copy;
+      return this.walker.copy(value, ~kind.length);
     } catch (problem) {
       throw locateProblem(problem, value, what());
     }

@@ -1,8 +1,10 @@
-import { freeze } from 'immer';
-import { copyBytes, mapBytes } from '../content/bytes.js';
+import type { DraftKeeper } from '../content/container-draft.js';
+import { ownCopy } from '../content/own-copy.js';
 import { formatPlain } from '../content/format-plain.js';
 import { asProtocolFault, assert, ProtocolFault, RUNTIME_ADVICE } from '../../base/errors.js';
 import { createDraft, finishDraft } from '../drafts/draft.js';
+import { durableKeeper } from '../drafts/durable-keeper.js';
+import { extendStructuredClone, restoreStructuredClone } from '../drafts/structured-clone.js';
 import { EFFECT } from './effects.js';
 import { HandlerLog } from './handler-log.js';
 import type { Kernel } from '../kernel/kernel.js';
@@ -24,7 +26,7 @@ import { StateChanges } from '../trace/changes.js';
 /**
  * Runs steps. In a step, one handler runs to completion at a single virtual instant. The handler modifies a draft of
  * the node's state in recorded mode, and the state itself in direct mode. When the step ends, its messages are copied
- * and then sent.
+ * and then sent. Each receiver gets a further copy of its own.
  */
 export class StepRunner {
   readonly handlers: HandlerLog;
@@ -37,6 +39,7 @@ export class StepRunner {
    * when it loses writes.
    */
   private readonly draftDurable: boolean;
+  private readonly keeper: DraftKeeper = durableKeeper(() => this.step.durable);
   private readonly statesLevel: boolean;
   private readonly isIntercepted: boolean;
   private readonly roles: (Role | undefined)[] = [];
@@ -67,6 +70,23 @@ export class StepRunner {
    * @param name the handler's name, encoded as for `HandlerLog.began`
    */
   run(node: number, event: number, handler: AnyHandler, first: unknown, second: unknown, name: number): void {
+    if (!this.kernel.drafts) return this.takeStep(node, event, handler, first, second, name);
+    extendStructuredClone();
+    try {
+      this.takeStep(node, event, handler, first, second, name);
+    } finally {
+      restoreStructuredClone();
+    }
+  }
+
+  private takeStep(
+    node: number,
+    event: number,
+    handler: AnyHandler,
+    first: unknown,
+    second: unknown,
+    name: number,
+  ): void {
     const { kernel, handlers } = this;
     assert(kernel.current === 0, 'a step began before the previous one ended');
     kernel.statistics.steps++;
@@ -76,7 +96,7 @@ export class StepRunner {
     this.hooks.beforeStep(node);
     this.begin(node);
     try {
-      const returned = called(this.step, kernel.walker.hasByteArrays ? this.withOwnBytes(first) : first, second);
+      const returned = called(this.step, ownCopy(first, name), ownCopy(second));
       if (returned !== undefined) this.rejectReturnValue(returned, node, name);
       this.end(node, event);
     } catch (error) {
@@ -93,15 +113,6 @@ export class StepRunner {
   private intercepted(handler: AnyHandler, node: number, event: number, name: number): AnyHandler {
     if (this.kernel.recorder.isReopened) return handler;
     return this.kernel.config.host!.intercept!(event, handler, () => this.handlers.nameOf(node, name));
-  }
-
-  /**
-   * Copies the byte arrays in a handler's input. The receivers of a broadcast share one message, and unlike its other
-   * parts, a byte array can be neither frozen nor given a read-only type.
-   */
-  private withOwnBytes(input: unknown): unknown {
-    const own = mapBytes(input as Plain, copyBytes);
-    return own !== input && this.kernel.recorded ? freeze(own, true) : own;
   }
 
   private begin(node: number): void {
@@ -125,7 +136,7 @@ export class StepRunner {
       step.durable = durable === NOTHING ? durable : draft.durable;
       step.volatile = volatile === NOTHING ? volatile : draft.volatile;
     } else if (durable !== NOTHING) {
-      step.durable = createDraft(durable);
+      step.durable = createDraft(durable, undefined, this.keeper);
     }
   }
 
@@ -186,7 +197,7 @@ export class StepRunner {
    */
   private copyContents(node: number, count: number): void {
     const { kind, body, type, taped, bytes } = this.step.effects;
-    const { walker, recorded } = this.kernel;
+    const { walker } = this.kernel;
     let latest: unknown;
     let i = 0;
     try {
@@ -204,10 +215,7 @@ export class StepRunner {
         taped[i] = walker.tape === null ? NONE : walker.tape.length;
         const number = kind[i]! <= EFFECT.broadcast ? this.typeOf(content, node) : NONE;
         type[i] = number;
-        if (content !== undefined) {
-          const copy = walker.copy(content, number);
-          body[i] = recorded ? freeze(copy, true) : copy;
-        }
+        if (content !== undefined) body[i] = walker.copy(content, number);
         bytes[i] = walker.bytes;
       }
     } catch (problem) {

@@ -1,4 +1,3 @@
-import { freeze } from 'immer';
 import { DEFAULT_TIMEOUT } from '../clients/client-phase.js';
 import { formatRef, parseRef, REDIRECT_PAUSE } from '../operations/request-ref.js';
 import type { Immutable } from '../nodes/memento.js';
@@ -188,7 +187,7 @@ export class Calls implements CallHooks {
     return {
       to: call.asked,
       type: kernel.types.prefixed(REQUEST_PREFIX, name),
-      body: kernel.recorded ? freeze(body) : body,
+      body,
     };
   }
 

@@ -31,8 +31,8 @@ export interface Invariant<P, Memory = unknown> {
    * @internal
    */
   readonly service?: StateService<P>;
-  /** Creates the invariant's initial memory. It is called once per run, or once per group of nodes. */
-  memory(): Memory;
+  /** Creates the invariant's initial memory. It is called once per run, or once per group of nodes. Default: null */
+  memory?(): Memory;
   /**
    * Called before the first check for each node that starts from the scenario's `state`. Use it to remember what the
    * state implies about the past, such as that its values were proposed. It must not read `node.volatile`.

@@ -12,6 +12,7 @@ import type { AnyRequest, Backend, CallResult, Port } from './ports.js';
 import type { RequestKinds } from './request-kinds.js';
 import type { ProtocolService } from './service.js';
 import type {
+  ArgsOf,
   BugOf,
   DeepReadonly,
   DurableOf,
@@ -23,6 +24,7 @@ import type {
   Plain,
   PortName,
   PortsOf,
+  InboundMessage,
   Request,
   RequestName,
   RequestsOf,
@@ -86,28 +88,24 @@ type When<Condition, Key extends string, T, Absent = Record<string, never>> = Co
 type HasKeys<T> = [keyof T] extends [never] ? false : true;
 type HasBugs<P> = [BugOf<P>] extends [never] ? false : true;
 
-/** One handler per message type. Each receives the node, the read-only message and the sender. */
+/** One handler per message type. Each receives the node, its own copy of the message and the sender. */
 export type MessageHandlers<P> = {
-  readonly [K in MessageType<P>]: (node: Node<P>, message: MessageOfType<P, K>, from: NodeId) => Nothing;
+  readonly [K in MessageType<P>]: (node: Node<P>, message: InboundMessage<P, K>, from: NodeId) => Nothing;
 };
 /** One handler per timer name. Each receives the node, and the payload and key given to `setTimer`. */
 export type TimerHandlers<P> = {
-  readonly [K in TimerName<P>]: (
-    node: Node<P>,
-    payload: DeepReadonly<TimersOf<P>[K]>,
-    key: string | undefined,
-  ) => Nothing;
+  readonly [K in TimerName<P>]: (node: Node<P>, payload: TimersOf<P>[K], key: string | undefined) => Nothing;
 };
 /**
  * One handler per client request type. A handler responds with `node.reply`, `node.fail` or `node.redirect`, either
  * immediately or in a later step.
  */
 export type RequestHandlers<P> = {
-  readonly [K in RequestName<P>]: (node: Node<P>, request: Request<P, K>) => Nothing;
+  readonly [K in RequestName<P>]: (node: Node<P>, request: Request<P, K, ArgsOf<P, K>>) => Nothing;
 };
 /** One handler per port. Each receives the node, the result of a call, and the context given to `node.call`. */
 export type ResultHandlers<P> = {
-  readonly [K in PortName<P>]: (node: Node<P>, result: CallResult, context: DeepReadonly<PortsOf<P>[K]>) => Nothing;
+  readonly [K in PortName<P>]: (node: Node<P>, result: CallResult, context: PortsOf<P>[K]) => Nothing;
 };
 
 /**

@@ -46,7 +46,7 @@ export type CheckedPlain<T> = T extends Plain
 /** Removes `readonly`, for an object that is still being built. */
 export type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** A deeply read-only version of a type. Handlers must not modify a message, because other nodes may share it. */
+/** A deeply read-only version of a type. */
 export type DeepReadonly<T> = [Plain] extends [T]
   ? T
   : T extends Leaf
@@ -140,6 +140,8 @@ export type RequestName<P> = keyof RequestsOf<P> & string;
 
 /** A message as it is sent: its body with `type` added. */
 export type MessageOfType<P, K extends MessageType<P>> = DeepReadonly<{ type: K } & MessagesOf<P>[K]>;
+/** A message as its handler gets it. It is the receiver's own copy, so the handler may keep or modify it. */
+export type InboundMessage<P, K extends MessageType<P>> = { type: K } & MessagesOf<P>[K];
 /** Any message of the protocol, a union discriminated on `type`. */
 export type Message<P> = { [K in MessageType<P>]: MessageOfType<P, K> }[MessageType<P>];
 
@@ -161,12 +163,12 @@ export interface Session {
   readonly sequence: number;
 }
 
-/** A client request, as received by an `onRequest` handler. */
-export interface Request<P, K extends RequestName<P>> {
+/** A client request. An `onRequest` handler gets its own copy, whose `Args` are not read-only. */
+export interface Request<P, K extends RequestName<P>, Args = DeepReadonly<ArgsOf<P, K>>> {
   /** Pass this to `node.reply`, `node.fail` or `node.redirect`. */
   readonly ref: RequestRef<P, K>;
   readonly name: K;
-  readonly args: DeepReadonly<ArgsOf<P, K>>;
+  readonly args: Args;
   /** Set when the client retries with an idempotency key. */
   readonly session: Session | null;
   /** With `replyQuorum`, the other fields as the client has signed them. All attempts have the first one's `ref` here. */

@@ -160,22 +160,6 @@ const refused: readonly Case[] = [
     into: 'count: 3, size: 3 // ✗ 2353\n',
   },
   { title: 'a message sent to a string', change: 'node.send(from,', into: "node.send('n1', // ✗ 2345\n" },
-  { title: 'a changed message', change: 'return settle(node);', into: 'message.count = 0; // ✗ 2540' },
-  {
-    title: 'a push into a message',
-    change: 'for (const { key',
-    into: 'message.entries.push({ key: "x", value: 1 }); // ✗ 2339\n for (const { key',
-  },
-  {
-    title: 'a change deep in a message',
-    change: 'for (const { key',
-    into: 'message.entries[0]!.value = 1; // ✗ 2540\n for (const { key',
-  },
-  {
-    title: 'a stored array of a message',
-    change: 'for (const { key',
-    into: 'node.durable.entries = message.entries; // ✗ 4104\n for (const { key',
-  },
   {
     title: 'a read of a field that another message has',
     change: 'message.count;',
@@ -198,11 +182,6 @@ const refused: readonly Case[] = [
     into: 'node.volatile.waiting = request.ref; // ✗ 2322\n if (node.bug(',
   },
   { title: 'a string as a reference', change: 'node.reply(request.ref, 4)', into: "node.reply('r1', 4) // ✗ 2345\n" },
-  {
-    title: 'changed arguments',
-    change: 'append(node, request.args.key',
-    into: 'request.args.value = 3; // ✗ 2540\n append(node, request.args.key',
-  },
   {
     title: 'a declared argument that is not in the shape',
     change: "get: { key: 'string' }",
@@ -302,6 +281,24 @@ const missingParts = [
 
 const accepted: readonly Case[] = [
   { title: 'the unchanged protocol', change: 'bank', into: 'bank' },
+  { title: 'a changed message', change: 'return settle(node);', into: 'message.count = 0;' },
+  {
+    title: 'changed and stored parts of a message',
+    change: 'for (const { key',
+    into: 'message.entries[0]!.value = 1; node.durable.entries = message.entries; for (const { key',
+  },
+  {
+    title: 'changed arguments',
+    change: 'append(node, request.args.key',
+    into: 'request.args.value = 3; append(node, request.args.key',
+  },
+  {
+    title: 'an invariant without a memory',
+    change: 'invariants: [',
+    into: `invariants: [
+      { name: 'a', says: 'a', afterStep: (_, node) => node.durable.votedFor },
+      invariant({ name: 'b', says: 'b', afterStep: (_, node) => node.durable.votedFor }),`,
+  },
   {
     title: 'a handler with fewer parameters',
     change: 'Copied(node, message, from) {\n      node.volatile.heard[from] = message.count;',

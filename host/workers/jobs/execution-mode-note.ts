@@ -20,8 +20,8 @@ export function executionModeNote(recorded: ScenarioRun, runDirect: () => Scenar
   const verdict = violation === undefined ? direct.verdict : `a violation of ${violation.property}`;
   return [
     `this run used recorded mode, which the visualizer and state traces need. In direct mode, the default, the run ` +
-      `differs and its verdict is ${verdict}. The modes differ if a handler modifies a received message, shares an ` +
-      `object between nodes, keeps data outside its node or passes state to structuredClone. Copy values with ` +
+      `differs and its verdict is ${verdict}. The modes differ if a handler modifies an object that its ` +
+      `state holds in two places, or keeps data outside its node. Copy values with ` +
       `clone() from splitbrain; \`splitbrain verify\` finds the first difference`,
   ];
 }

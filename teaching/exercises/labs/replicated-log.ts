@@ -39,7 +39,7 @@ The messages and the format of the log are up to you. The goals rely only on thi
 - \`node.redirect(ref, leader)\` sends the client to another node (any, if \`leader\` is null). This promises that the
   request will never take effect. If you cannot know, do not answer.
 
-Messages are read-only, so store \`clone(entries)\`. Sending a message copies it. A run may have 60,000 events, which
+Sending a message copies it, so a receiver may keep or modify it. A run may have 60,000 events, which
 is enough for a heartbeat every 10 ms.
 
 Hints: put reads in the log too. Which candidates deserve a vote now? What may a follower delete when an old message

@@ -112,6 +112,21 @@ describe('a draft', () => {
     expect(Object.getPrototypeOf(finishDraft(draft).bare)).toBeNull();
   });
 
+  it.each([
+    ['Map', new Map(), Map.prototype],
+    ['Set', new Set(), Set.prototype],
+  ])('has its own version of every method that a %s has in this release of Node', (_, collection, builtIn) => {
+    const own = Reflect.ownKeys(Object.getPrototypeOf(createDraft({ collection }).collection) as object);
+    expect(Reflect.ownKeys(builtIn).filter((key) => !own.includes(key))).toEqual([Symbol.toStringTag]);
+  });
+
+  it('may be stored in a frozen object', () => {
+    const before = { config: { voters: ['n1'] }, history: [] as readonly object[] };
+    const draft = createDraft(before);
+    draft.history = Object.freeze([Object.freeze({ ...draft.config })]);
+    expect(structuredClone(finishDraft(draft).history)).toEqual([{ voters: ['n1'] }]);
+  });
+
   it('prints like its data', () => {
     const draft = createDraft({ log: [{ n: 1 }], votes: new Map([['n1', { term: 1 }]]) });
     draft.log[0]!.n = 2;

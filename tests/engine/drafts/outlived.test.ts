@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { ms } from '../../../engine/index.js';
-import { marks, probe, runQuiet } from '../probe.js';
+import { marks, probe, runQuiet, type ProbeNode } from '../probe.js';
 
-/** At 1 ms, n1 moves a log entry into its volatile state. At 2 ms, it runs the test's action. */
-const moving = (later: (node: { readonly volatile: { last: { n: number } | null } }) => void, copy = false) =>
+/** At 1 ms, n1 stores a log entry in its volatile state. At 2 ms, it runs the test's action. */
+const moving = (later: (node: ProbeNode) => void, copy = false) =>
   probe({
     durable: () => ({ log: [{ n: 1 }] }),
     volatile: () => ({ last: null }),
@@ -14,31 +14,39 @@ const moving = (later: (node: { readonly volatile: { last: { n: number } | null 
         node.volatile['last'] = copy ? { ...entry } : entry;
         node.setTimer('second', ms(1));
       },
-      second: (node) => later(node as never),
+      second: (node) => later(node),
     },
   });
 
 describe('a durable draft stored in the volatile state, with a disk', () => {
   const world = { nodes: ['n1'], disk: {}, until: ms(5) };
 
-  it('causes a violation with a hint if a later handler uses it', () => {
-    const { violations } = runQuiet({ ...world, protocol: moving((node) => void node.volatile.last!.n) });
+  const changeInLog = (node: ProbeNode): void => void node.durable['log'][0].n++;
+
+  it('can be read', () => {
+    const protocol = moving((node) => node.mark('last', node.volatile['last']));
+    expect(marks(runQuiet({ ...world, protocol }), 'last')).toMatchObject([{ detail: { n: 1 } }]);
+  });
+
+  it.each([
+    ['modifies it while the log still has it', (node: ProbeNode) => void node.volatile['last'].n++],
+    ['reads it after modifying it in the log', (node: ProbeNode) => void [changeInLog(node), node.volatile['last'].n]],
+  ])('causes a violation with a hint if a handler %s', (_, later) => {
+    const { violations } = runQuiet({ ...world, protocol: moving(later) });
     expect(violations[0]).toMatchObject({ property: 'no-exceptions', node: 'n1' });
     expect(violations[0]!.message).toMatch(
-      /onTimer\.second at n1 used a stale reference to state .*copy such values before storing them/,
+      /onTimer\.second at n1 used a second reference .*store a copy made with clone/,
     );
   });
 
-  it('causes a violation that names the field if no handler uses it', () => {
-    const { violations } = runQuiet({ ...world, protocol: moving(() => undefined) });
+  it('causes a violation that names the field if only the log is modified', () => {
+    const { violations } = runQuiet({ ...world, protocol: moving(changeInLog) });
     expect(violations[0]).toMatchObject({ property: 'plain-data', node: 'n1' });
-    expect(violations[0]!.message).toMatch(
-      /^n1's volatile state, at last, contains a stale reference to state from an earlier/,
-    );
+    expect(violations[0]!.message).toMatch(/^n1's volatile state, at last, contains a second reference/);
   });
 
   it('causes no violation if it was copied', () => {
-    const protocol = moving((node) => void node.volatile.last!.n++, true);
+    const protocol = moving((node) => void node.volatile['last'].n++, true);
     expect(runQuiet({ ...world, protocol }).violations).toEqual([]);
     expect(runQuiet({ ...world, protocol, executionMode: 'recorded' }).violations).toEqual([]);
   });
@@ -55,7 +63,7 @@ describe('node state that is stored outside the node and used by another node', 
       },
     });
     const [violation] = runQuiet({ protocol, nodes: ['n1', 'n2'], executionMode: 'recorded' }).violations;
-    expect(violation!.message).toMatch(/onStart at n2 used a stale reference to state from an earlier step/);
+    expect(violation!.message).toMatch(/onStart at n2 used a second reference to a part of the state/);
   });
 
   it('is not reachable through a saved Node, which always refers to the node that is taking a step', () => {

@@ -26,21 +26,28 @@ describe('shared memory', () => {
     ['a map, by clearing it', (_: ProbeNode, { map }: { map: Map<string, number> }) => map.clear()],
     ['a set, by emptying it', (_: ProbeNode, { set }: { set: Set<number> }) => void set.delete(1)],
   ] as [string, (node: ProbeNode, message: never) => void][])(
-    'modifying %s in a received message causes a violation in recorded mode',
+    'the other receivers do not see that %s of a message is modified',
     (_, change) => {
-      const protocol = receiving(change as never);
-      const result = runQuiet({ protocol, executionMode: 'recorded', until: ms(20) });
-      expect(result.violations[0]).toMatchObject({ property: 'no-exceptions', node: 'n1' });
-      expect(result.violations[0]!.message).toMatch(/onMessage\.Item at n1 threw TypeError: Cannot/);
-      expect(() => assertSameAtBothSpeeds(quiet({ protocol, until: ms(20) }), ['1'])).toThrow(/differ at event/);
+      const protocol = receiving((node, message) => (node.id === 'n1' ? change(node, message as never) : undefined));
+      for (const executionMode of MODES) {
+        const [changed, untouched] = details(runQuiet({ protocol, executionMode, until: ms(20) }), 'saw');
+        expect(untouched).toEqual({ list: [1], map: new Map([['a', 1]]), set: new Set([1]) });
+        expect(changed).not.toEqual(untouched);
+      }
     },
   );
 
-  it('modifying the arguments of a request causes a violation too', () => {
-    const protocol = probe({ onRequest: { ask: (_, { args }) => void args.list.push(2) } });
+  it.each(MODES)('the history keeps the arguments that a handler modifies, in %s mode', (executionMode) => {
+    const protocol = probe({ onRequest: { ask: (node, { ref, args }) => node.reply(ref, args.list.push(2)) } });
     const script = [{ at: 0, client: 'c1', request: 'ask', args: { list: [1] }, target: 'n1' }];
-    const [violation] = runQuiet({ protocol, executionMode: 'recorded', script }).violations;
-    expect(violation!.message).toMatch(/onRequest\.ask at n1 threw TypeError/);
+    const { history } = runQuiet({ protocol, executionMode, script });
+    expect(history).toMatchObject([{ args: { list: [1] } }, { reply: 2 }]);
+  });
+
+  it('the duplicate of a modified message is intact', () => {
+    const protocol = receiving((_, { list }) => void list.push(2));
+    const seen = details(runQuiet({ protocol, network: { duplicate: 1 }, until: ms(20) }), 'saw');
+    expect(seen.map(({ list }) => list)).toEqual(Array.from({ length: 4 }, () => [1, 2]));
   });
 
   it('a received value may be stored in the state and modified in later steps', () => {
@@ -71,10 +78,7 @@ describe('shared memory', () => {
         list: [1, 2],
       })),
     );
-    // In direct mode both receivers share the list. Comparing the two execution modes detects this.
-    expect(() => assertSameAtBothSpeeds(quiet({ protocol, until: ms(20) }), ['1'])).toThrow(
-      /direct and recorded differ at event/,
-    );
+    assertSameAtBothSpeeds(quiet({ protocol, until: ms(20) }), ['1']);
   });
 
   it('modifying a message after sending it affects the message only if done in the same step', () => {

@@ -53,13 +53,15 @@ it('the real clock and Math.random get one warning each, and only inside protoco
 
 it('a verdict that depends on the execution mode is explained', async () => {
   const recorded = ['--trace-level', 'states'];
-  const { violations, notes } = await reportOf(
-    toyScenario({ onMessage: 'structuredClone(node.durable);' }),
-    ...recorded,
-  );
-  expect(violations[0]!.message).toMatch(/DataCloneError.*copy-on-write drafts.*clone\(\) from splitbrain/);
+  const outside = "import { types } from 'node:util';";
+  const noticesDrafts = toyScenario({
+    outside,
+    onMessage: "if (types.isProxy(node.durable)) throw new Error('a draft');",
+  });
+  const { violations, notes } = await reportOf(noticesDrafts, ...recorded);
+  expect(violations[0]!.message).toMatch(/a draft/);
   expect(notes[0]).toMatch(/In direct mode, the default, the run differs and its verdict is ok\./);
-  const fixed = toyScenario({ outside: "import { clone } from 'splitbrain';", onMessage: 'clone(node.durable);' });
+  const fixed = toyScenario({ onMessage: 'structuredClone(node.durable);' });
   expect(await reportOf(fixed, ...recorded)).toMatchObject({ verdict: 'ok', notes: [] });
 });
 

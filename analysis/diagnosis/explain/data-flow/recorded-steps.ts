@@ -1,4 +1,5 @@
 import { behindDraft } from '../../../../engine/content/container-draft.js';
+import { ownCopy } from '../../../../engine/content/own-copy.js';
 import type { AnyProtocol, Invariant, Node, Plain, Random, TraceEvent, TraceLog } from '../../../../engine/index.js';
 import { mapProtocols } from '../../../../engine/layout/system-protocol.js';
 import { REPEATABLE, type AnyHandler } from '../../../../engine/protocol/runtime.js';
@@ -95,7 +96,8 @@ function recording(protocol: AnyProtocol, calls: Call[]): AnyProtocol {
       const id = (given as StepNode).endpoint as Node['id'];
       const before = { durable: behindDraft(node.durable), volatile: behindDraft(node.volatile) } as NodeState;
       const answers: [string, number | boolean][] = [];
-      const args = [first, second] as const;
+      // The handler may modify its input.
+      const args = [ownCopy(first), ownCopy(second)] as const;
       calls.push({
         node: { id, members, peers, options },
         protocol,

@@ -1,4 +1,6 @@
 import { isObject } from '../../../../base/objects.js';
+import { ownCopy } from '../../../../engine/content/own-copy.js';
+import { extendStructuredClone, restoreStructuredClone } from '../../../../engine/drafts/structured-clone.js';
 import { formatPlain } from '../../../../engine/content/format-plain.js';
 import type {
   AnyProtocol,
@@ -78,6 +80,10 @@ const LOCATED_READS_MAX = 5;
  * so the recorded state gives the recorded result, and an edited state shows what would have happened instead.
  */
 export function watchCall(call: Call, facts: RunFacts, withStacks = false, focus: Focus = {}): Execution {
+  return execute({ ...call, args: [ownCopy(call.args[0]), ownCopy(call.args[1])] }, facts, withStacks, focus);
+}
+
+function execute(call: Call, facts: RunFacts, withStacks: boolean, focus: Focus): Execution {
   // Report to the watchdog, which is the only protection against a loop that never touches the node.
   const progress = facts.host?.progress;
   if (progress !== undefined) progress[0]!++;
@@ -90,16 +96,13 @@ export function unreadFieldsOf(call: Call, facts: RunFacts): string[] {
   const [message, sender] = call.args;
   if (!isObject(message) || !('type' in message)) return [];
   const unread = new Set(Object.keys(message));
-  const watched = new Proxy(
-    { ...message },
-    {
-      get(target, key) {
-        unread.delete(String(key));
-        return Reflect.get(target, key) as unknown;
-      },
+  const watched = new Proxy(ownCopy(message) as object, {
+    get(target, key) {
+      unread.delete(String(key));
+      return Reflect.get(target, key) as unknown;
     },
-  );
-  const { before, state } = watchCall({ ...call, args: [watched, sender] }, facts);
+  });
+  const { before, state } = execute({ ...call, args: [watched, sender] }, facts, false, {});
   fingerprint(changesBetween(before, state));
   return [...unread];
 }
@@ -143,6 +146,7 @@ class WatchedCall implements AccessListener {
     const state = this.watcher.wrap(this.state) as NodeState;
     // Watching the message reveals the line of a handler that destructures it, or that returns without using its node.
     const first = this.withStacks && isObject(args[0]) ? this.watcher.wrap(this.copy(args[0], ['message'])) : args[0];
+    extendStructuredClone();
     try {
       handler(this.standIn(state), first, args[1]);
       // The engine copies the messages when the step ends, which reads every part of the state that they contain.
@@ -152,6 +156,7 @@ class WatchedCall implements AccessListener {
       this.effects.push(effect);
       if (this.withStacks && error instanceof Error) this.located.push({ kind: 'effect', effect, stack: error });
     }
+    restoreStructuredClone();
     this.isUnwatched = true;
     return { before, state, effects: this.effects, reads: this.reads, accesses: this.located };
   }

@@ -117,8 +117,14 @@ export class Watcher {
       if (!owner.has(key) || (isMap && !Object.is(owner.get(key), value))) this.listener.write(owner, key);
       return this.wrap(isMap ? owner.set(key, value) : owner.add(key));
     };
+    const getOrInsertComputed = (key: unknown, compute: unknown): unknown => {
+      if (get(key) === undefined && !owner.has(key)) put(key, (compute as Method)(key));
+      return get(key);
+    };
     return {
       get,
+      getOrInsertComputed,
+      getOrInsert: (key, value) => getOrInsertComputed(key, () => value),
       values,
       entries,
       set: put,

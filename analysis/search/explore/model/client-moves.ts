@@ -1,4 +1,3 @@
-import { freeze } from 'immer';
 import { REQUEST_PREFIX } from '../../../../engine/protocol/runtime.js';
 import {
   BLOCKED,
@@ -179,7 +178,7 @@ export class ClientMoves {
   }
 
   private arrive(attempt: RequestAttempt, target: string, receiver: StatePart, cause: Cause): NodeMove[] {
-    const body = freeze(this.behaviour.bodyOf(attempt), true);
+    const body = this.behaviour.bodyOf(attempt);
     const message = { from: attempt.client, to: target, type: REQUEST_PREFIX + attempt.name, body, deadline: Infinity };
     return this.model.nodes.receive(message, receiver, cause);
   }

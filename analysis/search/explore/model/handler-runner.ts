@@ -1,7 +1,7 @@
-import { freeze } from 'immer';
 import { compareText } from '../../../../checkers/values.js';
-import { copyBytes, mapBytes } from '../../../../engine/content/bytes.js';
+import { ownCopy } from '../../../../engine/content/own-copy.js';
 import { createDraft, finishDraft } from '../../../../engine/drafts/draft.js';
+import { extendStructuredClone, restoreStructuredClone } from '../../../../engine/drafts/structured-clone.js';
 import { clone, ProtocolFault, type Micros, type Plain } from '../../../../engine/index.js';
 import { EFFECT } from '../../../../engine/nodes/effects.js';
 import { StepNode, type StepHost } from '../../../../engine/nodes/step.js';
@@ -73,7 +73,7 @@ export class HandlerRunner {
     readonly countsIncarnations: boolean,
   ) {
     this.choiceTree = new ChoiceTree(setup.bounds.choices);
-    this.sharing = new SharedObjects(setup.hasDisks);
+    this.sharing = new SharedObjects();
     this.node = new BranchingNode(this.host(), this.choiceTree);
   }
 
@@ -82,6 +82,7 @@ export class HandlerRunner {
     return this.choiceTree.branches(() => {
       const marks = (this.marks = []);
       const choices = this.choiceTree.made;
+      extendStructuredClone();
       try {
         const { state, sent } = this.runOnce(call);
         return { state, sent, choices, marks, violation: null, isCutOff: false };
@@ -92,6 +93,7 @@ export class HandlerRunner {
         return { state: call.state, sent: [], choices, marks, violation, isCutOff };
       } finally {
         this.node.index = -1;
+        restoreStructuredClone();
       }
     });
   }
@@ -109,7 +111,7 @@ export class HandlerRunner {
     node.effects.clear();
     this.elapsed = state.elapsed;
     this.timers = state.timers;
-    if (handler?.(node, mapBytes(args[0] as Plain, copyBytes), args[1]) !== undefined)
+    if (handler?.(node, ownCopy(args[0]), args[1]) !== undefined)
       throw new ProtocolFault(
         'no-waiting',
         `${name} returned a value; handlers must be synchronous and return nothing`,
@@ -118,7 +120,7 @@ export class HandlerRunner {
     const tokens: Plain[] = [];
     const halts = this.perform(sent, tokens);
     const halves = finishDraft(draft);
-    if (modified.length > 0) this.sharing.check(state, halves, modified, args[0]);
+    if (modified.length > 0) this.sharing.check(state, halves, modified);
     const isSame = modified.length === 0 && this.timers === state.timers && tokens.length === 0;
     const next = isSame ? state : this.changed(state, halves, tokens);
     if (!halts) return { state: next, sent };
@@ -165,7 +167,7 @@ export class HandlerRunner {
     for (let i = 0; i < effects.count; i++) {
       const kind = effects.kind[i]!;
       // As in the engine, a message that is sent to several nodes in a row is copied once.
-      if (i === 0 || effects.body[i] !== effects.body[i - 1]) body = freeze(clone(effects.body[i]), true) as Plain;
+      if (i === 0 || effects.body[i] !== effects.body[i - 1]) body = clone(effects.body[i]) as Plain;
       if (kind === EFFECT.halt) return true;
       if (kind === EFFECT.timer)
         this.setTimer(effects.timerName[i]!, effects.timerAfter[i]!, body, effects.timerKey[i]);

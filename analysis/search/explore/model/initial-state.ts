@@ -23,7 +23,7 @@ export function freshState({ setup, workload, nodes: moves, clients: { behaviour
   return {
     nodes: nodes.ids.map((id) => {
       const status = standby.has(id) ? 'standby' : 'new';
-      const [durable, volatile] = [moves.fresh(id, 'durable'), moves.fresh(id, 'volatile')];
+      const [durable, volatile] = [moves.fresh('durable'), moves.fresh('volatile')];
       return { id, status, incarnation: 0, durable, volatile, timers: [], beforeWrites: [], syncs: [], elapsed: 0 };
     }),
     connections: { all: new Set(), down: standby },

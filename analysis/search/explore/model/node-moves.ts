@@ -121,9 +121,9 @@ export class NodeMoves {
   }
 
   /** Returns a new durable or volatile state. */
-  fresh(node: string, half: 'durable' | 'volatile'): object {
+  fresh(half: 'durable' | 'volatile'): object {
     const value = this.model.setup.protocol[half]();
-    this.runner.sharing.noteFresh(node, value);
+    this.runner.sharing.noteFresh(value);
     return value;
   }
 
@@ -141,10 +141,9 @@ export class NodeMoves {
 
   private ownMoves(state: NodeState): NodeMove[] {
     const { setup, budget } = this.model;
-    const { id: node, status } = state;
+    const { status } = state;
     if (status === 'new') return this.start({ ...state, status: 'started' }, 'first');
-    if (status === 'down')
-      return this.start({ ...state, status: 'up', volatile: this.fresh(node, 'volatile') }, 'restart');
+    if (status === 'down') return this.start({ ...state, status: 'up', volatile: this.fresh('volatile') }, 'restart');
     if (status !== 'up') return [];
     const timers = state.timers.filter(({ due }) => setup.tickUs === null || due <= state.elapsed);
     return [

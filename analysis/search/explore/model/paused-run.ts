@@ -1,4 +1,3 @@
-import { freeze } from 'immer';
 import { parseRef } from '../../../../engine/operations/request-ref.js';
 import { isStale, messagesInFlight } from '../../../../engine/control/messages-in-flight.js';
 import type { History, NodeId, Plain, Simulation } from '../../../../engine/index.js';
@@ -48,7 +47,7 @@ export function pausedState(model: ExploredModel, simulation: Simulation): Initi
     .sort((a, b) => a.number - b.number)
     .map(({ from, to, type, body }): Envelope => {
       const ends = { from: system.kernel.endpointName(from), to: system.kernel.endpointName(to) };
-      return { ...ends, type, body: freeze(deepCopy(body), true), deadline: delayUsMax ?? Infinity };
+      return { ...ends, type, body: deepCopy(body), deadline: delayUsMax ?? Infinity };
     });
   const isNode = (name: string): boolean => system.nodes.index(name) >= 0;
   const replies = all.filter(({ to }) => !isNode(to));

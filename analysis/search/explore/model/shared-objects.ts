@@ -6,7 +6,6 @@ type Halves = Pick<NodeState, 'durable' | 'volatile'>;
 
 /** The history of an object that some node's state has held. */
 interface Origin {
-  readonly node: string;
   /** True if the object has entered a state twice, so that it comes from outside the handler that stored it. */
   isShared: boolean;
   /** The path at which a handler has modified it. */
@@ -31,12 +30,9 @@ export class SharedObjects {
   /** The objects of the state that was checked last, and those of them that it refers to more than once. */
   private latest: { readonly state: Halves; readonly objects: Set<object>; readonly repeated: Set<object> } | undefined;
 
-  /** @param hasDisks true if the engine may simulate disks, and therefore give handlers a draft of the durable state */
-  constructor(private readonly hasDisks: boolean) {}
-
   /** Notes a value that the protocol's `durable()` or `volatile()` has returned. */
-  noteFresh(node: string, half: object): void {
-    for (const object of this.objectsOf([half])) this.introduce(node, object, false);
+  noteFresh(half: object): void {
+    for (const object of this.objectsOf([half])) this.introduce(object);
   }
 
   /** Checks an invariant's memory, which on the engine would follow the changes of the node states that it refers to. */
@@ -65,7 +61,7 @@ export class SharedObjects {
       // An object without an origin was not made by a handler, but by renaming, by another thread or by a paused run.
       const origin = this.origins.get(own);
       if (own === other ? origin !== undefined : origin === undefined) return;
-      const standIn = this.origins.get(other) ?? this.newOrigin(state.id, other);
+      const standIn = this.origins.get(other) ?? this.newOrigin(other);
       if (origin !== undefined) {
         if (origin.standIns?.has(standIn) === true) return;
         (origin.standIns ??= new Set()).add(standIn);
@@ -82,14 +78,14 @@ export class SharedObjects {
   /**
    * Checks a step that has changed its node's state.
    * @param modified the objects of `before` that the handler modified
-   * @param input the message, payload or token that the handler received
    */
-  check(before: NodeState, after: Halves, modified: readonly object[], input: unknown): void {
+  check(before: NodeState, after: Halves, modified: readonly object[]): void {
     if (this.latest?.state !== before) {
       const repeated = new Set<object>();
       this.latest = { state: before, objects: this.objectsOf(rootsOf(before), repeated), repeated };
     }
-    const [old, present, received] = [this.latest.objects, this.objectsOf(rootsOf(after)), this.objectsOf([input])];
+    const old = this.latest.objects;
+    const present = this.objectsOf(rootsOf(after));
     for (const object of modified) {
       if (present.has(object) || this.latest.repeated.has(object)) {
         const paths = pathsTo(object, before).slice(0, 2).join(' and ');
@@ -101,19 +97,17 @@ export class SharedObjects {
         this.checkOrigin(origin);
       }
     }
-    for (const object of present) if (!old.has(object)) this.introduce(before.id, object, received.has(object));
-    if (this.hasDisks && after.volatile !== before.volatile) this.checkDrafts(before, after);
+    for (const object of present) if (!old.has(object)) this.introduce(object);
   }
 
-  /** The model passes the same message to a node in many states, so only a second receiver makes that shared. */
-  private introduce(node: string, object: object, isReceived: boolean): void {
+  private introduce(object: object): void {
     const origin = this.origins.get(object);
-    if (origin === undefined) this.newOrigin(node, object);
-    else if (!isReceived || origin.node !== node) this.passOn({ isShared: true, keptBy: undefined }, origin);
+    if (origin === undefined) this.newOrigin(object);
+    else this.passOn({ isShared: true, keptBy: undefined }, origin);
   }
 
-  private newOrigin(node: string, object: object): Origin {
-    const origin = { node, isShared: false, modifiedAt: undefined, keptBy: undefined, standIns: undefined };
+  private newOrigin(object: object): Origin {
+    const origin = { isShared: false, modifiedAt: undefined, keptBy: undefined, standIns: undefined };
     this.origins.set(object, origin);
     return origin;
   }
@@ -135,13 +129,6 @@ export class SharedObjects {
       this.problem ??= `a handler modifies ${modifiedAt}, which the invariant "${keptBy}" keeps in its memory; ${COPY_ADVICE}`;
     if (isShared && modifiedAt !== undefined)
       this.problem ??= `a handler modifies ${modifiedAt}, an object that other nodes or runs share; ${COPY_ADVICE}`;
-  }
-
-  private checkDrafts(before: Halves, after: Halves): void {
-    const [durable, volatile] = [this.objectsOf([before.durable]), this.objectsOf([before.volatile])];
-    for (const object of durable.size > 1 ? this.objectsOf([after.volatile]) : [])
-      if (durable.has(object) && !volatile.has(object) && !isBytes(object))
-        this.problem ??= `${pathsTo(object, after).at(-1)} keeps a part of the durable state; ${COPY_ADVICE}`;
   }
 
   private objectsOf(roots: readonly unknown[], repeated?: Set<object>): Set<object> {

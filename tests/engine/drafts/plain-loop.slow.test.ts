@@ -1,0 +1,113 @@
+import * as fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { buildModel } from '../../../analysis/search/explore/model/build-model.js';
+import { ms, type AnyProtocol, type SimulationConfig } from '../../../engine/index.js';
+import { defineScenario } from '../../../harness/index.js';
+import { searchToEnd } from '../../analysis/search/explore/search-to-end.js';
+import { probe, runQuiet } from '../probe.js';
+import { EACH_ACTION, execute, handlers, holder, METHODS, textOf } from './generated-handlers.js';
+import type { Holder, Places, Statement } from './generated-handlers.js';
+
+/*
+ * A handler behaves in every mode as it does outside the simulator. n1 broadcasts a message. Each receiver then takes the
+ * generated steps, and sends a part of its state to itself between them.
+ */
+
+type Steps = readonly (readonly Statement[])[];
+type Message = { readonly type: 'Step'; readonly step: number; readonly contents: Holder };
+
+const FIRST: Message = { type: 'Step', step: 0, contents: holder(4) };
+
+/** Adds the observations of one step to `seen`, and returns the next message. */
+function takeStep(steps: Steps, id: string, state: Omit<Places, 'message'>, message: Message, seen: Set<string>) {
+  const { step, contents } = message;
+  const { durable, volatile } = state;
+  const results = execute(steps[step] ?? [], { durable, volatile, message: contents });
+  seen.add(`${id} ${step}: ${textOf([results, contents])}`);
+  if (step < steps.length)
+    return { type: 'Step', step: step + 1, contents: step % 2 === 0 ? durable : volatile } as const;
+  seen.add(`${id} at the end: ${textOf([durable, volatile])}`);
+  return undefined;
+}
+
+function onPlainLoop(steps: Steps): Set<string> {
+  const seen = new Set<string>();
+  for (const id of ['n2', 'n3']) {
+    const state = { durable: holder(0), volatile: holder(3) };
+    let message: Message | undefined = FIRST;
+    while (message !== undefined) message = takeStep(steps, id, state, structuredClone(message), seen);
+  }
+  return seen;
+}
+
+function protocolOf(steps: Steps, seen: Set<string>): AnyProtocol {
+  return probe({
+    durable: () => holder(0),
+    volatile: () => holder(3),
+    onStart: (node) => void (node.id === 'n1' && node.broadcast(FIRST)),
+    onMessage: {
+      Step(node, message) {
+        const next = takeStep(steps, node.id, node as unknown as Places, message, seen);
+        if (next !== undefined) node.send(node.id, next);
+      },
+    },
+  });
+}
+
+const MODES: Record<string, Partial<SimulationConfig>> = {
+  direct: {},
+  recorded: { executionMode: 'recorded' },
+  'direct with a disk': { disk: {} },
+  'recorded with a disk and traced states': { disk: {}, trace: 'states' },
+};
+
+function expectAgreement(steps: Steps): void {
+  const expected = [...onPlainLoop(steps)].toSorted();
+  for (const [mode, config] of Object.entries(MODES)) {
+    const seen = new Set<string>();
+    const { violations } = runQuiet({ protocol: protocolOf(steps, seen), until: ms(500), ...config });
+    expect(violations, mode).toEqual([]);
+    expect([...seen].toSorted(), mode).toEqual(expected);
+  }
+  const seen = new Set<string>();
+  const scenario = defineScenario({
+    protocol: protocolOf(steps, seen),
+    name: 'law',
+    summary: 'A law.',
+    nodes: 3,
+    until: '1s',
+  });
+  const model = buildModel(scenario, { bounds: { faults: 0 } });
+  expect(searchToEnd(model, { statesMax: 1_000 }).counterexample).toBeUndefined();
+  expect([...seen].toSorted(), 'explore').toEqual(expected);
+}
+
+describe('a handler behaves in every mode as it does on a plain loop', () => {
+  it.each([
+    ['Array', Array.prototype],
+    ['Map', Map.prototype],
+    ['Set', Set.prototype],
+    ['Object', Object],
+  ] as const)('the generated handlers use every method of %s', (name, owner) => {
+    const methods = Object.entries(Object.getOwnPropertyDescriptors(owner))
+      .filter(([key, { value }]) => typeof value === 'function' && key !== 'constructor')
+      .map(([key]) => key);
+    expect(Object.keys(METHODS[name]).toSorted()).toEqual(methods.toSorted());
+  });
+
+  it('with each method on its own', () => {
+    for (const steps of EACH_ACTION) expectAgreement(steps);
+  });
+
+  it('with generated handlers', async () => {
+    await fc.assert(
+      fc.asyncProperty(handlers, async (steps) => expectAgreement(steps)),
+      { seed: 1, numRuns: 200 },
+    );
+  });
+
+  it.each(Object.entries(MODES))('a value that is not plain data is refused in the mode %s', (_, config) => {
+    const protocol = probe({ durable: () => ({}), onStart: (node) => void (node.durable['at'] = new Date(0)) });
+    expect(runQuiet({ protocol, ...config }).violations[0]).toMatchObject({ property: 'plain-data' });
+  });
+});

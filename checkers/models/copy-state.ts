@@ -1,14 +1,14 @@
 import { isObject } from '../../base/objects.js';
-import { kindOfPart, reordered, type Reordering } from './state-text.js';
+import { constantNumbers, kindOfPart, reordered, type Reordering } from './state-text.js';
 
 /**
  * Returns a copy of a model's state that behaves like the original. It keeps the order of collections, shared objects and
- * cycles. A frozen constant is not copied, so `state.status === OPEN` still holds. Nor is an instance of a class.
+ * cycles. A constant is not copied, so `state.status === OPEN` still holds. Nor is an instance of a class.
  *
  * @param reorder applies to each collection whose keys are not objects
  */
 export function copyState<State>(state: State, reorder?: Reordering): State {
-  return isObject(state) ? (new StateCopier(reorder).copy(state) as State) : state;
+  return isObject(state) ? (new StateCopier(reorder).copyObject(state) as State) : state;
 }
 
 type Fields = Record<string, unknown>;
@@ -19,11 +19,11 @@ class StateCopier {
   constructor(private readonly reorder: Reordering | undefined) {}
 
   copy(value: unknown): unknown {
-    if (!isObject(value)) return value;
+    if (!isObject(value) || constantNumbers.has(value)) return value;
     return this.copies.get(value) ?? this.copyObject(value);
   }
 
-  private copyObject(value: object): object {
+  copyObject(value: object): object {
     switch (kindOfPart(value)) {
       case 'record':
         return this.frozenLike(value, this.copyRecord(value as Fields));

@@ -55,7 +55,7 @@ export class MachineRequest<State> {
   private readonly isRead: boolean;
   /** Longest first, because one reason may begin with another. */
   private readonly refusals: readonly string[];
-  private readonly call: (state: State, args: unknown) => unknown;
+  private readonly call: (state: State, operation: Operation) => unknown;
 
   constructor(
     private readonly code: OwnCode,
@@ -66,7 +66,11 @@ export class MachineRequest<State> {
     const { requests, reads = [], refusals = [] } = machine;
     this.isRead = reads.includes(name);
     this.refusals = refusals.toSorted((a, b) => b.length - a.length);
-    this.call = code.watched(`the request ${name}`, (state, args) => requests[name]!(state, args));
+    const request = code.watched(`the request ${name}`, (state: State, args: unknown) => requests[name]!(state, args));
+    this.call = states.constants.watching(
+      (state, { args, key, input }) => request(state, copyOf(argumentsOf(args, keyWithinGroup(key), input))),
+      (state) => [state],
+    );
   }
 
   /** Returns the rule that accepts exactly the machine's replies. */
@@ -104,11 +108,10 @@ export class MachineRequest<State> {
 
   /** Changes the state in place, as a direct call does. */
   run(state: State, operation: Operation): Execution {
-    const args = copyOf(argumentsOf(operation.args, keyWithinGroup(operation.key), operation.input));
     this.states.forget(state);
     let returned: unknown;
     try {
-      returned = this.call(state, args);
+      returned = this.call(state, operation);
     } catch (thrown) {
       return { refusal: this.refusalOf(thrown, operation), thrown };
     }

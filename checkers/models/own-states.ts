@@ -4,6 +4,7 @@ import { keyWithinGroup } from '../history/group-key.js';
 import { showText, showValue } from '../values.js';
 import { copyState } from './copy-state.js';
 import type { ModelDefinition } from './model.js';
+import { ModelConstants } from './model-constants.js';
 import type { OwnCode } from './own-code.js';
 import { stateText, UncopyablePart } from './state-text.js';
 
@@ -14,6 +15,8 @@ const PLAIN_DATA = 'The checker copies states, so use only records, lists, maps,
 /** Creates, identifies and formats the states of a user's model. */
 export class OwnStates<State> {
   private readonly texts = new WeakMap<object, string>();
+  readonly constants = new ModelConstants();
+  private hasProbedInit = false;
   readonly functions: Required<StateFunctions<State>>;
 
   constructor(
@@ -24,17 +27,20 @@ export class OwnStates<State> {
     const identity = definition.identity
       ? code.guarded('identity', definition.identity.bind(definition))
       : (state: State) => this.textOf(state);
-    const show = definition.show && code.guarded('show', definition.show.bind(definition));
+    const written = definition.show && code.guarded('show', definition.show.bind(definition));
+    const show = written && this.constants.protecting(written);
     this.functions = {
-      init(key) {
+      init: (key) => {
         const state = init(key);
+        if (!this.hasProbedInit) this.constants.learn([state], [init(key)]);
+        this.hasProbedInit = true;
         // A copy would hide a part that it cannot preserve, such as a getter.
         identity(state);
         // The function may return the same object each time.
         return copyState(state);
       },
       identity,
-      show: (state) => (show === undefined ? this.defaultText(state) : show(copyState(state))),
+      show: (state) => (show === undefined ? this.defaultText(state) : show(copyState(state), undefined)),
     };
   }
 

@@ -41,7 +41,9 @@ export function guarded<State>(
     name,
     typeof value === 'function' ? code.guarded(`operations.${f}.${name}`, value.bind(rule) as () => unknown) : value,
   ]);
-  const step = checkedStep(code, f, rule.step.bind(rule));
+  const watched = (written: Step<State>): Step<State> =>
+    states.constants.watching(checkedStep(code, f, written), (_, next) => next);
+  const step = watched(rule.step.bind(rule));
   // A copy would hide a part of a state that it cannot preserve.
   const validated = (state: State): State => {
     states.functions.identity(state);
@@ -54,7 +56,7 @@ export function guarded<State>(
   return {
     ...(Object.fromEntries(declarations) as OperationRule<State>),
     step: onCopy(step),
-    ...(rule.begin && { begin: onCopy(checkedStep(code, f, rule.begin.bind(rule))) }),
+    ...(rule.begin && { begin: onCopy(watched(rule.begin.bind(rule))) }),
     stepInPlace(state, operation) {
       states.forget(state);
       // Another state may be a constant of the model, which the next step must not change.

@@ -6,6 +6,9 @@ export class UncopyablePart extends Error {
   path = '';
 }
 
+/** The constants that `ModelConstants` has found. The number tells two constants with equal contents apart. */
+export const constantNumbers = new WeakMap<object, number>();
+
 /** Returns the keys of a record or a map, or the members of a set, in another order. It may change its argument. */
 export type Reordering = (keys: unknown[]) => unknown[];
 
@@ -48,6 +51,11 @@ class StateWriter {
     const number = this.numbers.get(value);
     if (number !== undefined) return `@${number}`;
     this.numbers.set(value, this.numbers.size);
+    const constant = constantNumbers.get(value);
+    return constant === undefined ? this.objectText(value) : `constant ${constant} ${this.objectText(value)}`;
+  }
+
+  private objectText(value: object): string {
     switch (kindOfPart(value)) {
       case 'record':
         return marksOf(value) + this.recordText(value);

@@ -2,6 +2,7 @@ import type { History } from '../../engine/history.js';
 import { consistency } from '../consistency/consistency.js';
 import type { ConsistencyOptions } from '../consistency/consistency-options.js';
 import { consistencyNamed } from '../consistency/levels.js';
+import { withGroupsInSteps } from '../history/group-key.js';
 import { linearizable, type CheckOptions } from '../linearizability/linearizable.js';
 import type { AnyModel } from '../models/model.js';
 import { MERGED_LISTS, mergedListsAsRegisters } from '../transactions/merged-lists.js';
@@ -11,6 +12,7 @@ import {
   type TransactionOptions,
   type TransactionsResult,
 } from '../transactions/transactions.js';
+import { eachGroup } from '../workloads/each-key.js';
 import type { Workload, WorkloadOptions } from '../workloads/workload.js';
 import type { Judgement } from './judgement.js';
 import { ofLevels } from './of-levels.js';
@@ -63,7 +65,8 @@ function checkLevel(history: History, model: AnyModel, level: string, options: O
  * @throws HistoryError if the history is malformed.
  * @throws UnknownLevelError if the level is unknown.
  */
-export function checkTransactions(history: History, options: TransactionOptions): Judgement {
+export function checkTransactions(whole: History, options: TransactionOptions): Judgement {
+  const history = withGroupsInSteps(whole);
   const judgement = ofTransactions(withMergedLists(history, options));
   return unlessVacuous(judgement, options.consistency, () => whyTransactionsVacuous(history, options));
 }
@@ -98,5 +101,5 @@ function withMergedLists(history: History, options: TransactionOptions): Transac
  * @throws HistoryError if the history is malformed or belongs to another workload.
  */
 export function checkWorkload(history: History, workload: Workload, options?: WorkloadOptions): Judgement {
-  return ofWorkload(workload.judge(history, options));
+  return ofWorkload(eachGroup(workload).judge(history, options));
 }

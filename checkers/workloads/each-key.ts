@@ -1,5 +1,6 @@
 import type { History, HistoryEvent, Value } from '../../engine/history.js';
 import { DEFAULT_BUDGET, type Budget } from '../budget.js';
+import { groupKey, isGroupKey } from '../history/group-key.js';
 import { pairingOf } from '../history/operation.js';
 import { HistoryError } from '../history/well-formed.js';
 import { getOrInsert } from '../../base/maps.js';
@@ -8,6 +9,8 @@ import { showValue } from '../values.js';
 import type { Workload, WorkloadResult } from './workload.js';
 
 const KEYS_SHOWN = 5;
+
+type KeyOf = (invocation: HistoryEvent) => Value | undefined;
 
 /** The events of one key, and their positions in the whole history. */
 interface KeyEvents {
@@ -21,10 +24,19 @@ interface KeyEvents {
  * separately.
  */
 export function eachKey<Options extends object>(workload: Workload<Options>): Workload<Options> {
+  return eachPart(workload, ({ key }) => key);
+}
+
+/** Extends a workload to histories with several independent groups of nodes. Each group is checked separately. */
+export function eachGroup(workload: Workload): Workload {
+  return eachPart(workload, ({ nodeGroup }) => (nodeGroup === undefined ? undefined : groupKey(nodeGroup)));
+}
+
+function eachPart<Options extends object>(workload: Workload<Options>, keyOf: KeyOf): Workload<Options> {
   return {
     ...workload,
     judge(history, options) {
-      const parts = partsOf(history);
+      const parts = partsOf(history, keyOf);
       if (parts === undefined) return workload.judge(history, options);
       const left: { -readonly [Name in keyof Budget]: Budget[Name] } = { ...DEFAULT_BUDGET, ...options?.budget };
       const results = parts.map((part) => {
@@ -43,8 +55,8 @@ export function eachKey<Options extends object>(workload: Workload<Options>): Wo
  * Splits a history by key, or returns undefined if it has no keys. Events without a key, such as setup operations, are
  * dropped.
  */
-function partsOf(history: History): KeyEvents[] | undefined {
-  if (!history.some(({ key, type, process }) => key !== undefined && type === 'invoke' && process !== 'nemesis'))
+function partsOf(history: History, keyOf: KeyOf): KeyEvents[] | undefined {
+  if (!history.some((event) => keyOf(event) !== undefined && event.type === 'invoke' && event.process !== 'nemesis'))
     return undefined;
   // Validate the whole history first, since a defect may not be visible within one key.
   pairingOf(history);
@@ -52,7 +64,7 @@ function partsOf(history: History): KeyEvents[] | undefined {
   const open = new Map<HistoryEvent['process'], KeyEvents | undefined>();
   for (const [at, event] of history.entries()) {
     if (event.process === 'nemesis') continue;
-    if (event.type === 'invoke') open.set(event.process, partOf(parts, event.key));
+    if (event.type === 'invoke') open.set(event.process, partOf(parts, keyOf(event)));
     // A completion may omit the key, because the invocation already has it.
     const part = open.get(event.process);
     part?.events.push(event);
@@ -81,7 +93,8 @@ function merged(workload: string, results: readonly (readonly [Value, WorkloadRe
   for (const [, result] of results) {
     for (const [anomaly, count] of Object.entries(result.counts)) counts[anomaly] = (counts[anomaly] ?? 0) + count;
   }
-  const withKey = (key: Value, text: string): string => `key ${showValue(key)}: ${text}`;
+  const withKey = (key: Value, text: string): string =>
+    `${isGroupKey(key) ? `group ${key['#group']}` : `key ${showValue(key)}`}: ${text}`;
   const broken = results.filter(([, { verdict }]) => verdict === 'violation');
   const idle = results.filter(([, { comparedNothing }]) => comparedNothing === true);
   // A key with nothing to compare is a gap, unless the others have nothing either.
@@ -94,7 +107,8 @@ function merged(workload: string, results: readonly (readonly [Value, WorkloadRe
       notChecked.map(({ check, reason }) => [check, withKey(key, reason)] as const),
     ),
   );
-  for (const [key, result] of gaps.slice(0, 1)) limits.set('some keys', withKey(key, result.open!));
+  for (const [key, result] of gaps.slice(0, 1))
+    limits.set(isGroupKey(key) ? 'some groups' : 'some keys', withKey(key, result.open!));
   return {
     workload,
     verdict: broken.length > 0 ? 'violation' : open.length > 0 ? 'undecided' : 'ok',

@@ -49,6 +49,7 @@ const SPELLINGS: Record<string, Spelling> = {
   },
   'more clients': { clients: { count: 7 } },
   'a standby node': { nodes: { nodes: 2, standby: ['n2'] } },
+  'two groups': { nodes: { nodes: 2, groupSize: 1 }, clients: { count: 6 } },
   'behind a part': { checkedBy: 'scenario' },
   'the check of a part': { checkedBy: 'part' },
 };
@@ -141,7 +142,7 @@ it('every built-in model and workload declares what it reads', () => {
 describe.each(Object.entries(ROWS))('the %s', (registry, rows) => {
   // A level reads its requests through its model, so the rows of the models cover the other spellings.
   const isLevel = registry.includes('levels');
-  const spellings = Object.entries(SPELLINGS).filter(([name]) => !isLevel || /plain|name|of a part/.test(name));
+  const spellings = Object.entries(SPELLINGS).filter(([name]) => !isLevel || /plain|name|of a part|groups/.test(name));
 
   describe.each(Object.entries(rows))('%s', (name, row) => {
     // Steps have their own keys.

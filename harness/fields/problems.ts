@@ -10,6 +10,8 @@ export interface Problem {
   readonly path: readonly (string | number)[];
   /** Describes the error. Where possible it includes the expected value, the actual value and a suggested name. */
   readonly message: string;
+  /** True if the field accepts only a list, and has something else. */
+  readonly needsList?: true;
 }
 
 export type Path = Problem['path'];
@@ -174,7 +176,8 @@ function toProblem(found: Found, schema: z.ZodType, input: unknown): Problem {
   const value = at(input, path);
   if (kind === 'missing' || value === undefined)
     return { path, message: `required field is missing (expected ${expected})` };
-  return { path, message: `expected ${expected}, got ${excerpt(value)}${didYouMean(value, names ?? [])}` };
+  const message = `expected ${expected}, got ${excerpt(value)}${didYouMean(value, names ?? [])}`;
+  return { path, message, ...(expected === typeWord('array') && { needsList: true }) };
 }
 
 /** Suggests a correction for a misspelt key: a similar key that the schema accepts at the same path. */

@@ -5,14 +5,15 @@ import { qualified } from '../../engine/protocol/system-layout.js';
 import { produce } from './immutable.js';
 import type { PartProtocols } from './parts.js';
 import { isProgramField, withChangedFields } from './program-settings.js';
-import { makeScenario, type Scenario } from './scenario.js';
+import { makeScenario, ScenarioError, type Scenario } from './scenario.js';
 import type { ScenarioInput } from './schema.js';
 import { nodesAfter } from './state/state-lines.js';
 import { withTargetPath } from '../../engine/faults/earlier-key.js';
 
 /**
  * Overrides for a scenario, as given to `--set`. Each key is a dotted path such as `network.loss` or `faults.0.at`.
- * Each value is parsed as a number, boolean, null or JSON if possible, and is otherwise a string.
+ * Each value is parsed as a number, boolean, null or JSON if possible, and is otherwise a string. A list of one may be
+ * written as its element.
  */
 export type Settings = Readonly<Record<string, string>>;
 
@@ -39,7 +40,7 @@ export function withSettings(scenario: Scenario, settings: Settings): Scenario {
   const fixedOptions = [...(scenario.fixedOptions ?? []), ...Object.keys(settings).flatMap(optionAt)];
   try {
     return {
-      ...applied(scenario, settings),
+      ...appliedWithLists(scenario, settings),
       beforeSettings: scenario,
       ...(fixedOptions.length > 0 && { fixedOptions }),
     };
@@ -58,7 +59,7 @@ function optionAt(path: string): string[] {
 function withPathHint(error: UsageError, scenario: Scenario, settings: Settings): UsageError {
   const isValid = (path: string, text: string): boolean => {
     try {
-      applied(scenario, { [path]: text });
+      appliedWithLists(scenario, { [path]: text });
       return true;
     } catch {
       return false;
@@ -82,6 +83,27 @@ function withJsonHint(error: UsageError, settings: Settings): UsageError {
   if (path === undefined) return error;
   const hint = `${path} was read as a string; write a list or a mapping in JSON, as in '["a", "b"]' or '{"at": "1s"}'`;
   return Object.assign(error, { hint });
+}
+
+/** Reads a value as a list of one if its field rejects it, as `swarm.families` rejects `partition`. */
+function appliedWithLists(scenario: Scenario, settings: Settings): Scenario {
+  try {
+    return applied(scenario, settings);
+  } catch (error) {
+    if (!(error instanceof ScenarioError)) throw error;
+    for (const { path, needsList } of error.problems) {
+      const key = path.join('.');
+      const text = settings[key];
+      // `nodes=three` is a mistake, and not the name of the only node.
+      if (text === undefined || text.startsWith('[') || (path.at(-1) === 'nodes' && needsList !== true)) continue;
+      try {
+        return appliedWithLists(scenario, { ...settings, [key]: JSON.stringify([scalar(text)]) });
+      } catch (errorOfList) {
+        if (needsList === true) throw errorOfList;
+      }
+    }
+    throw error;
+  }
 }
 
 function applied(scenario: Scenario, settings: Settings): Scenario {

@@ -48,7 +48,11 @@ export class ScenarioFileError extends UsageError {
  * @param protocolNamed resolves the protocol name. Default: the built-in protocols
  * @throws ScenarioFileError if the scenario is invalid. The error lists the position of every problem.
  */
-export function readYamlScenario(text: string, file: string, protocolNamed = shippedProtocol): Scenario {
+export function readYamlScenario(
+  text: string,
+  file: string,
+  protocolNamed: (name: string) => AnyProtocol = shippedProtocol,
+): Scenario {
   return readYamlWith(text, file, { protocolNamed });
 }
 

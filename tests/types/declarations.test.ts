@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
@@ -35,3 +36,20 @@ it('no bundled package is installed a second time', () => {
   expect(bundled).toContain('zod');
   expect(Object.keys(packageJson.dependencies).filter((name) => bundled.includes(name))).toEqual([]);
 });
+
+it.each(['typescript', 'typescript-native'])(
+  'the published declarations compile without skipLibCheck in %s',
+  (name) => {
+    const entries = Object.values(packageJson.exports).flatMap((entry) =>
+      typeof entry === 'string' ? [] : entry.types,
+    );
+    const options = ['--ignoreConfig', '--noEmit', '--strict', '--module', 'nodenext', '--types', 'node'];
+    const files = entries.filter((file) => file !== undefined && !file.includes('*'));
+    const { stdout, status } = spawnSync(process.execPath, [`node_modules/${name}/bin/tsc`, ...options, ...files], {
+      cwd: new URL('../../', import.meta.url),
+      encoding: 'utf8',
+    });
+    expect(files.length).toBeGreaterThan(5);
+    expect({ stdout, status }).toEqual({ stdout: '', status: 0 });
+  },
+);

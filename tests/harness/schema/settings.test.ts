@@ -29,3 +29,11 @@ it.each([{ 'parts.feed.options.readOnly': '[a, b]' }, { network: '{ loss: 0.1 }'
 it('a string may look like a list', () => {
   expect(withSettings(feed, { summary: '[a, b]' }).summary).toBe('[a, b]');
 });
+
+it('a list of one may be written as its element', () => {
+  const raft = scenarioNamed('raft/happy-path') as Scenario;
+  const { input } = withSettings(raft, { 'swarm.families': 'partition', 'check.leaveOut': 'changeMembers' });
+  expect(input).toMatchObject({ swarm: { families: ['partition'] }, check: { leaveOut: ['changeMembers'] } });
+  expect(() => withSettings(raft, { 'swarm.families': 'partiton' })).toThrow(/did you mean "?partition/);
+  expect(() => withSettings(raft, { nodes: 'three' })).toThrow(/nodes: expected/);
+});

@@ -3,7 +3,7 @@ import { copyState } from './copy-state.js';
 import { constantNumbers, kindOfPart, stateText, UncopyablePart } from './state-text.js';
 
 /** The number of calls of each request or step that are made twice, to find constants. */
-const PROBES_MAX = 200;
+const PROBES_MAX = 100;
 
 interface Constant {
   readonly object: object;

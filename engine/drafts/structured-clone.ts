@@ -6,6 +6,7 @@ import type { Plain } from '../protocol/shape.js';
 
 type Clone = (value: unknown, options?: unknown) => unknown;
 
+// oxlint-disable-next-line no-restricted-globals -- only structuredClone is used, which is deterministic
 const realm = globalThis as unknown as { structuredClone: Clone };
 let builtIn: Clone = realm.structuredClone;
 

@@ -171,6 +171,11 @@ export class Recorder {
     return this.count(KIND.send, from, cause, to, message, type, NONE);
   }
 
+  /** True if the trace or the observer may keep the body of a message. */
+  get showsMessages(): boolean {
+    return this.trace !== null || (this.observer !== undefined && this.isObserved[KIND.send] === true);
+  }
+
   recordDeliver(from: Endpoint, to: Endpoint, type: InternedString, message: number, cause: EventId): number {
     if (this.trace !== null || this.hasListeners)
       return this.append(KIND.deliver, to, cause, from, message, type, undefined);

@@ -1,7 +1,9 @@
 import type { Endpoint, EventId, PendingIndex, InternedString } from '../kernel/numbers.js';
+import { isObject } from '../../base/objects.js';
 import { flip } from '../nodes/disk-damage.js';
 import { PENDING } from '../events/events.js';
 import type { Kernel } from '../kernel/kernel.js';
+import type { Immutable } from '../nodes/memento.js';
 import type { HeldSend } from '../nodes/nodes.js';
 import { NOT_CONNECTED } from './connections.js';
 import { LinkQueues } from './link-queues.js';
@@ -35,6 +37,7 @@ export interface HeldMessage {
  * held on its link, or scheduled to arrive at the `MessageReceiver`.
  */
 export class MessageSender {
+  static readonly immutable: Immutable = { latestBody: 'itself' };
   /** The number of messages that have been sent, without those that a node has sent to itself. */
   networkMessages = 0;
   /** Set if link rules depend on the nodes' roles. It brings them up to date. */
@@ -48,6 +51,10 @@ export class MessageSender {
   /** The time at which the latest handler of each slow node ends. Null until a node is slow. */
   private departures: Map<Endpoint, Micros> | null = null;
 
+  /** The bodies that more than one delivery refers to. The sends of one body are always consecutive. */
+  private readonly sharedBodies = new WeakSet<object>();
+  private latestBody: Plain;
+
   constructor(protected readonly kernel: Kernel) {
     this.queues = new LinkQueues(kernel);
     this.sent = kernel.countsMessages ? new Map() : null;
@@ -57,6 +64,16 @@ export class MessageSender {
   watch(onScheduled: (entry: PendingIndex, time: Micros) => void): void {
     this.sent ??= new Map();
     this.onScheduled = onScheduled;
+  }
+
+  /**
+   * True if a handler's input is a message to which nothing else refers, so that the handler needs no copy. That saves
+   * a tenth of the time if messages are large. A request or a result has no `type`, and the history keeps its contents.
+   */
+  isUnshared(input: unknown): boolean {
+    const { recorder, valueStates, os } = this.kernel;
+    const isKept = recorder.showsMessages || valueStates || os !== null || this.sent !== null;
+    return !isKept && isObject(input) && 'type' in input && !this.sharedBodies.has(input);
   }
 
   /** Makes the latency of a node's further messages begin no earlier than this time. */
@@ -94,6 +111,8 @@ export class MessageSender {
     if (this.updateRules !== null) this.updateRules();
     const ordinal = this.sent === null ? 0 : this.count(from, to, type);
     const message = ++this.messages;
+    if (body === this.latestBody) this.sharedBodies.add(body as object);
+    this.latestBody = body;
     if (kernel.os !== null) kernel.os.latestMessage = body;
     const sent = kernel.recorder.recordSend(from, to, type, message, cause, body, taped);
     kernel.fates?.routes.sent(cause, message, to);
@@ -159,6 +178,7 @@ export class MessageSender {
   }
 
   private deliverCopyAt(time: Micros, ids: SentMessage, cause: EventId, epoch: number, body: Plain): void {
+    this.sharedBodies.add(body as object);
     this.kernel.recorder.recordDuplicate(ids, cause);
     this.deliverAt(time, ids, cause, epoch, body);
   }
@@ -222,8 +242,7 @@ export class MessageSender {
   /** Returns a corrupted copy of the content. Fields added by the engine are left intact. */
   private damaged({ from, to }: MessageIds, body: Plain, choice: number): Plain {
     const changed = this.flipped(from, to, body, choice);
-    this.kernel.copy(changed, 'damaged', () => 'a corrupted message');
-    return changed;
+    return this.kernel.copy(changed, 'damaged', () => 'a corrupted message');
   }
 
   private flipped(from: Endpoint, to: Endpoint, body: Plain, choice: number): Plain {

@@ -26,7 +26,7 @@ import { StateChanges } from '../trace/changes.js';
 /**
  * Runs steps. In a step, one handler runs to completion at a single virtual instant. The handler modifies a draft of
  * the node's state in recorded mode, and the state itself in direct mode. When the step ends, its messages are copied
- * and then sent. Each receiver gets a further copy of its own.
+ * and then sent. A message that is shared is copied again for each receiver.
  */
 export class StepRunner {
   readonly handlers: HandlerLog;
@@ -96,7 +96,8 @@ export class StepRunner {
     this.hooks.beforeStep(node);
     this.begin(node);
     try {
-      const returned = called(this.step, ownCopy(first, name), ownCopy(second));
+      const input = this.sender.isUnshared(first) ? first : ownCopy(first);
+      const returned = called(this.step, input, ownCopy(second));
       if (returned !== undefined) this.rejectReturnValue(returned, node, name);
       this.end(node, event);
     } catch (error) {

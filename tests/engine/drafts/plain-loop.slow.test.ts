@@ -55,9 +55,9 @@ function protocolOf(steps: Steps, seen: Set<string>): AnyProtocol {
 }
 
 const MODES: Record<string, Partial<SimulationConfig>> = {
-  direct: {},
+  direct: { trace: 'off' },
   recorded: { executionMode: 'recorded' },
-  'direct with a disk': { disk: {} },
+  'direct with a disk': { disk: {}, trace: 'off' },
   'recorded with a disk and traced states': { disk: {}, trace: 'states' },
 };
 

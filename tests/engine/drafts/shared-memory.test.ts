@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { ms } from '../../../engine/index.js';
+import { ms, nodeId } from '../../../engine/index.js';
 import { assertSameAtBothSpeeds } from '../../laws/index.js';
-import { details, probe, quiet, run, runQuiet, type ProbeNode } from '../probe.js';
+import { details, eventsOf, probe, quiet, run, runQuiet, type ProbeNode } from '../probe.js';
 import { doing } from '../doing.js';
 
 const MODES = ['direct', 'recorded'] as const;
@@ -44,10 +44,25 @@ describe('shared memory', () => {
     expect(history).toMatchObject([{ args: { list: [1] } }, { reply: 2 }]);
   });
 
-  it('the duplicate of a modified message is intact', () => {
-    const protocol = receiving((_, { list }) => void list.push(2));
-    const seen = details(runQuiet({ protocol, network: { duplicate: 1 }, until: ms(20) }), 'saw');
-    expect(seen.map(({ list }) => list)).toEqual(Array.from({ length: 4 }, () => [1, 2]));
+  it.each([
+    ['a duplicate', { duplicate: 1 }, ['n1']],
+    ['a message that is sent to two nodes', {}, ['n1', 'n3']],
+    ['a corrupted message that is sent to two nodes', { corrupt: 1, corruptionNoticed: false }, ['n1', 'n3']],
+  ])('%s is intact after its first receiver has modified it, in a run without a trace', (_, network, receivers) => {
+    const lengths: number[] = [];
+    const message = { type: 'Item', list: [], n: 1 };
+    const protocol = doing((node) => receivers.forEach((to) => node.send(nodeId(to), message)), {
+      onMessage: { Item: (_node, { list }) => void lengths.push(list.push(2)) },
+    });
+    runQuiet({ protocol, network, trace: 'off', until: ms(20) });
+    expect(lengths).toEqual([1, 1]);
+  });
+
+  it('the trace has a message as it was sent', () => {
+    const protocol = doing((node) => node.send(nodeId('n1'), { type: 'Item', list: [1] }), {
+      onMessage: { Item: (_, { list }) => void list.push(2) },
+    });
+    expect(eventsOf(runQuiet({ protocol }), 'send')).toMatchObject([{ body: { list: [1] } }]);
   });
 
   it('a received value may be stored in the state and modified in later steps', () => {

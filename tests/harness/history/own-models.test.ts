@@ -175,3 +175,17 @@ it('a misspelled $oneOf is refused, whereas another field may begin with $', () 
   expect(withArgs({ currency: { $oneof: ['EUR', 'USD'] } })).toThrow('did you mean "$oneOf"?');
   expect(withArgs({ update: { $set: ['EUR'] } })).not.toThrow();
 });
+
+it('with groupSize, a function of the history gets one group at a time', () => {
+  const history = (operations): string | null => {
+    const tickets = operations.filter(({ outcome }) => outcome === 'ok').map(({ output }) => output);
+    return new Set(tickets).size < tickets.length ? 'a ticket was issued twice' : null;
+  };
+  const verdictOf = (handler): string => {
+    const fields = { nodes: 2, groupSize: 1 };
+    const scenario = scenarioOf({ take: handler }, [{ request: 'take', args: {} }], { history }, fields);
+    return runScenario(scenario, { seed: '1' }).verdict;
+  };
+  expect(verdictOf(take)).toBe('ok');
+  expect(verdictOf((node, { ref }) => node.reply(ref, ++node.durable.last >> 1))).toBe('violation');
+});

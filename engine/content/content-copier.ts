@@ -112,13 +112,6 @@ export function cloned(value: object, site: number): Fields {
   return CLONERS[site & SITES_MASK]!(value) as Fields;
 }
 
-/** Returns a shallow copy of an object that may have any structure. */
-export function copyOfFields(value: object): Fields {
-  // Spread syntax gives each copy of a copy a new V8 hidden class, which slows down all code that reads the state. It
-  // is needed only for a field called `__proto__`, which `Object.assign` would make the prototype.
-  return Object.hasOwn(value, '__proto__') ? { ...value } : Object.assign({}, value as Fields);
-}
-
 const OWN = { enumerable: true, configurable: true, writable: true };
 
 /** Sets an own property. A plain assignment to `__proto__` would change the prototype instead. */

@@ -1,6 +1,6 @@
 import { isObject } from '../../base/objects.js';
 import { copyBytes, isBytes } from './bytes.js';
-import { copyOfFields } from './content-copier.js';
+import { put } from './content-copier.js';
 import type { Plain } from '../protocol/shape.js';
 
 /**
@@ -11,7 +11,6 @@ export function ownCopy(input: unknown): unknown {
   return isObject(input) ? copyOfPart(input) : input;
 }
 
-// A shallow copy is made by V8 itself, which is several times faster than adding one item at a time.
 function copyOfPart(value: object): Plain {
   if (Array.isArray(value)) {
     const items = (value as Plain[]).slice();
@@ -26,15 +25,10 @@ function copyOfPart(value: object): Plain {
     if (value instanceof Set) return new Set(value as ReadonlySet<string>);
     if (isBytes(value)) return copyBytes(value);
   }
-  return withOwnParts(copyOfFields(value));
-}
-
-function withOwnParts(fields: Record<string, Plain>): Plain {
-  for (const key in fields) {
-    const item = fields[key];
-    if (isObject(item)) fields[key] = copyOfPart(item);
-  }
-  return fields;
+  // With `Object.assign` or spread syntax here, campaigns of Raft are slower.
+  const copy: Record<string, Plain> = {};
+  for (const key in value) put(copy, key, ownCopy((value as Record<string, unknown>)[key]) as Plain);
+  return copy;
 }
 
 function copyOfMap(map: ReadonlyMap<string, Plain>): Plain {

@@ -1,6 +1,5 @@
 import { isObject } from '../../base/objects.js';
 import { ContainerDraft, PART, PRINTED } from '../content/container-draft.js';
-import { copyOfFields } from '../content/content-copier.js';
 
 type Fields = Record<PropertyKey, unknown>;
 
@@ -14,7 +13,9 @@ export class FieldsDraft extends ContainerDraft<object, PropertyKey> implements 
 
   protected copyOf(original: object): object {
     if (Object.getPrototypeOf(original) === null) return Object.assign(Object.create(null) as object, original);
-    return copyOfFields(original);
+    // Spread syntax gives each copy of a copy a new V8 hidden class, which slows down all code that reads the state. It
+    // is needed only for a field called `__proto__`, which `Object.assign` would make the prototype.
+    return Object.hasOwn(original, '__proto__') ? { ...original } : Object.assign({}, original);
   }
 
   protected read(whole: object, key: PropertyKey): unknown {

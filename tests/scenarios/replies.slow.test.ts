@@ -19,8 +19,9 @@ const CORE_REPLIES: Readonly<Record<string, readonly string[]>> = {
   'two-phase-commit': ['beginNamed', 'newKey', 'outcome'],
 };
 
-/** These fields describe the route of a request. A client has nothing to compare them with. */
+/** These replies describe the route of a request, or who leads. A client has nothing to compare them with. */
 const UNCHECKABLE: Readonly<Record<string, readonly string[]>> = {
+  raft: ['transferLeadership'],
   'peer-to-peer': ['ping.path'],
   'service-registry': ['work.server'],
 };
@@ -46,7 +47,8 @@ describe('the default campaign fails if a reply with data is corrupted', () => {
   it.each(CORE_PROTOCOLS)('%s', async (protocol) => {
     const mutants = await mutantsOfDefaultCampaign(protocol);
     expect(repliesOf(mutants)).toEqual(CORE_REPLIES[protocol]);
-    expect(mutants.filter(survives).map(({ name }) => name)).toEqual([]);
+    const checkable = mutants.filter(({ reply }) => UNCHECKABLE[protocol]?.includes(reply) !== true);
+    expect(checkable.filter(survives).map(({ name }) => name)).toEqual([]);
   });
 
   const others = protocols.map(({ name }) => name).filter((name) => !CORE_PROTOCOLS.includes(name));

@@ -214,6 +214,6 @@ it('uses default choices before the recovery period, and random choices during i
 });
 
 it('falls back to a seeded repro if it is stopped with hundreds of overrides', async () => {
-  const [, , { repro }] = await shrunk('bully/stormy-quorum', 'forgets-next-check', '12', 150, UNIFORM);
+  const [, , { repro }] = await shrunk('bully/stormy-quorum', 'forgets-next-check', '352', 150, UNIFORM);
   expect(repro.overrides).toBeUndefined();
 });

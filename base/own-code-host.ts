@@ -16,7 +16,7 @@ export interface OwnCodeHost {
 let host: OwnCodeHost | undefined;
 
 /** Sets the host of this thread. Checkers get only a history and a model, so it cannot be an argument of theirs. */
-export function setOwnCodeHost(given: OwnCodeHost): void {
+export function setOwnCodeHost(given: OwnCodeHost | undefined): void {
   host = given;
 }
 

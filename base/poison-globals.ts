@@ -1,4 +1,5 @@
 /* oxlint-disable no-restricted-globals -- this file disables the globals that simulation code may not use */
+import { ambientSourcesOf, type AmbientSource } from './ambient-sources.js';
 import { ProtocolFault, RUNTIME_ADVICE } from './errors.js';
 
 /**
@@ -10,21 +11,25 @@ export const INEXACT_MATH: readonly string[] = [
   'acos', 'acosh', 'asin', 'asinh', 'atan', 'atan2', 'atanh', 'cbrt', 'cos', 'cosh', 'exp', 'expm1', 'hypot',
   'log', 'log10', 'log1p', 'log2', 'pow', 'random', 'sin', 'sinh', 'sumPrecise', 'tan', 'tanh',
 ];
+/** The globals that are disabled as a whole, beyond the functions of `AMBIENT_SOURCES`. */
 // oxfmt-ignore
-const AMBIENT = [
-  'Date', 'performance', 'crypto', 'setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask', 'fetch', 'Intl',
-  'navigator', 'WeakRef', 'FinalizationRegistry', 'Atomics', 'SharedArrayBuffer', 'Promise', 'console',
+const HOST_GLOBALS = [
+  'performance', 'crypto', 'queueMicrotask', 'fetch', 'Intl', 'navigator', 'WeakRef', 'FinalizationRegistry', 'Atomics',
+  'SharedArrayBuffer', 'Promise',
 ];
+/** The methods of `Date` that depend on the machine's time zone. */
+const LOCAL_TIME =
+  /^[gs]et(FullYear|Year|Month|Date|Day|Hours|Minutes|Timezone)|^to(Locale|String|DateString|TimeString)/;
 const LOCALE: readonly (readonly [object, string])[] = [
   [String.prototype, 'localeCompare'],
   [String.prototype, 'toLocaleLowerCase'],
   [String.prototype, 'toLocaleUpperCase'],
   [Number.prototype, 'toLocaleString'],
   [Array.prototype, 'toLocaleString'],
+  ...Object.getOwnPropertyNames(Date.prototype)
+    .filter((name) => LOCAL_TIME.test(name))
+    .map((name) => [Date.prototype, name] as const),
 ];
-
-/** The functions whose callbacks would run outside the simulation. */
-export const REAL_TIMERS = ['setTimeout', 'setInterval', 'setImmediate'] as const;
 
 export function realTimerFault(name: string): ProtocolFault {
   return new ProtocolFault(
@@ -41,6 +46,18 @@ export function trap(name: string): () => never {
       `${name} is not deterministic: protocol code must get time and randomness from its node`,
     );
   };
+}
+
+/** Replaces a real clock, timer or source of randomness. `new Date(0)` still works, because it only calculates. */
+export function poisonSource(poison: PoisonProperty, { name, kind, owner, key }: AmbientSource): void {
+  const apply = (): never => {
+    if (kind === 'timer') throw realTimerFault(name);
+    return trap(name)();
+  };
+  // With several arguments, `Date` uses the machine's time zone.
+  const construct = (target: () => void, given: unknown[], subclass: () => void): object =>
+    given.length === 1 ? (Reflect.construct(target, given, subclass) as object) : apply();
+  poison(owner, key, { value: new Proxy(Reflect.get(owner, key) as () => void, { apply, construct }) });
 }
 
 /** Replaces a property, if the object has or inherits it. */
@@ -71,8 +88,9 @@ export function withPoisonedBuiltIns<T>(action: () => T, poisonMore?: (poison: P
         return sort.call(this, comparator);
       },
     });
+    for (const source of ambientSourcesOf(globalThis)) poisonSource(poison, source);
     poisonMore?.(poison);
-    for (const name of AMBIENT) poison(globalThis, name, { get: trap(name) });
+    for (const name of HOST_GLOBALS) poison(globalThis, name, { get: trap(name) });
     return action();
   } finally {
     for (const undo of restore) undo();

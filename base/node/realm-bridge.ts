@@ -46,6 +46,11 @@ export function testConsole(): Console {
   return testRealm.console;
 }
 
+/** The global objects that the code of a test may have. */
+export function testRealms(): (typeof globalThis)[] {
+  return [...new Set([globalThis, testRealm])];
+}
+
 function shareInstances(bridged: Class, prototypes: WeakSet<object>): void {
   if (prototypes.has(bridged.prototype)) return;
   prototypes.add(bridged.prototype);

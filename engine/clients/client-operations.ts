@@ -129,6 +129,13 @@ export class ClientOperations {
     this.seen.ledger.gaveUp(open, error, this.kernel.events, stack);
   }
 
+  /** Records the invocation of an operation that has begun. */
+  noteInvocation(open: OpenOperation, cause: EventId): EventId {
+    const event = this.seen.note(open, 'invoke', open.value, NONE, cause);
+    if (open.operation.turn !== undefined) this.sessions!.showOutput(this.pool.clients[open.client]!.name, event);
+    return event;
+  }
+
   close(
     open: OpenOperation,
     type: 'ok' | 'fail' | 'info',
@@ -140,7 +147,6 @@ export class ClientOperations {
     const client = this.pool.clients[open.client]!;
     assert(client.open.delete(open.sequence), 'an operation completed twice');
     this.workload.ended(open.operation, client.name, type, open.result);
-    if (open.operation.turn !== undefined) this.sessions!.ended(client.name, outcomeOf(open, type, error));
     if (open.boundaryCall !== null)
       this.kernel.boundaries!.ended(
         open.group,
@@ -149,7 +155,12 @@ export class ClientOperations {
         this.kernel.nodes.ids[from],
       );
     const isAnswer = type === 'fail' && this.seen.isAnswer(open, error);
-    this.onCompleted({ open, type, error, isAnswer, event: this.seen.note(open, type, value, from, cause, error) });
+    const event = this.seen.note(open, type, value, from, cause, error);
+    if (open.operation.turn !== undefined) {
+      this.sessions!.ended(client.name, outcomeOf(open, type, error), event);
+      if (open.operation.isScripted === true && client.queue.length === 0) this.sessions!.conclude(client.name);
+    }
+    this.onCompleted({ open, type, error, isAnswer, event });
   }
 }
 

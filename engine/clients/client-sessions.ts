@@ -1,9 +1,23 @@
+import { ProtocolFault } from '../../base/errors.js';
 import { getOrInsert } from '../../base/maps.js';
 import type { Kernel } from '../kernel/kernel.js';
+import type { EventId } from '../kernel/numbers.js';
 import type { RequestOutcome } from '../protocol/ports.js';
 import { requestProblem } from '../sessions/request-problem.js';
-import { defaultChoiceOf, drawnValue, repeatingSource, UNIQUE_LABEL } from '../sessions/session-draw.js';
-import { SessionRunner, withOutcome, type SessionTrail, type SessionTurn } from '../sessions/session-runner.js';
+import {
+  defaultChoiceOf,
+  drawnValue,
+  repeatingSource,
+  UNIQUE_LABEL,
+  type DrawSource,
+} from '../sessions/session-draw.js';
+import {
+  SessionRunner,
+  withOutcome,
+  type SessionPrinter,
+  type SessionTrail,
+  type SessionTurn,
+} from '../sessions/session-runner.js';
 import type { ClientSession, SessionChoices } from '../sessions/session.js';
 import type { Micros } from '../time.js';
 import type { ClientPhase } from './client-phase.js';
@@ -19,6 +33,13 @@ interface Progress {
   endedAt: Micros;
   /** The next request, if it has been computed; null if there will be none. */
   turn: SessionTurn | null | undefined;
+  /** The event with which the latest request has ended, or 0. */
+  completion: EventId;
+  /** True once the session has run on from that event. It may do so again, but its output is shown once. */
+  hasContinued: boolean;
+  /** The output since the session has slept or first started. It is shown with the next request. */
+  laterOutput: string;
+  hasFailed: boolean;
 }
 
 /** Gets the clients' requests from a session, with random choices or with those of a script. */
@@ -26,6 +47,8 @@ export class ClientSessions implements RequestSource {
   private readonly progress = new Map<string, Progress>();
   /** The unique values that entries of the script have used. An entry may have been copied. */
   private readonly usedUniques = new Set<number>();
+  /** The time of each client's last entry in the script. */
+  private readonly lastEntries = new Map<string, Micros>();
   /** False in a long run that is only measured. A session that never returns would otherwise fill the memory. */
   private readonly mayRunAgain: boolean;
 
@@ -39,6 +62,7 @@ export class ClientSessions implements RequestSource {
     this.mayRunAgain = isHistoryKept(kernel.config) || live || hasEntries;
     for (const { session: choices } of script)
       for (const value of choices?.[UNIQUE_LABEL] ?? []) values.reserveUnique(value);
+    for (const { client, at } of script) this.lastEntries.set(client, Math.max(at, this.lastEntries.get(client) ?? 0));
   }
 
   next(client: string, phase: ClientPhase, wantedKey?: WantedKey): PlannedRequest | null {
@@ -76,7 +100,9 @@ export class ClientSessions implements RequestSource {
       this.values.reserveUnique(recorded);
       return recorded;
     };
-    const turn = isOpen ? null : runner.turn(trail, repeatingSource(choices, unique));
+    const turn = isOpen
+      ? null
+      : this.guarded(client, (print) => runner.turn(trail, repeatingSource(choices, unique), print));
     if (turn?.request !== request) return null;
     return { operation: { ...plannedRequest(turn), isScripted: true }, wakeTime: endedAt + (turn.sleep ?? 0) };
   }
@@ -87,12 +113,33 @@ export class ClientSessions implements RequestSource {
     if (isScripted === true) for (const value of turn!.choices[UNIQUE_LABEL] ?? []) this.usedUniques.add(value);
   }
 
-  ended(client: string, outcome: RequestOutcome): void {
+  /** Shows the output that has waited for the client's next event. */
+  showOutput(client: string, event: EventId): void {
+    const { laterOutput } = this.progressOf(client);
+    if (laterOutput !== '') this.kernel.trace?.addOutput(event, laterOutput);
+  }
+
+  ended(client: string, outcome: RequestOutcome, event: EventId): void {
     const progress = this.progressOf(client);
     // As in the history, a reply without a value is null.
     const value = outcome.outcome === 'ok' && { value: outcome.value ?? null };
     progress.trail = withOutcome(progress.trail!, { ...outcome, ...value });
     progress.endedAt = this.kernel.now;
+    progress.completion = event;
+    progress.hasContinued = false;
+  }
+
+  /**
+   * Called when a request of the script has ended, and no other is waiting. If it was the client's last, nothing else
+   * would resume the session, whose assertion about that reply may be the failure of a repro.
+   */
+  conclude(client: string): void {
+    if (this.kernel.now < (this.lastEntries.get(client) ?? 0)) return;
+    const { runner, trail } = this.progressOf(client);
+    let unique = Number.MAX_SAFE_INTEGER;
+    // These choices are neither drawn nor recorded, because no request follows from them.
+    const defaults = repeatingSource({}, () => unique--);
+    this.guarded(client, (print) => runner.conclude(trail!, defaults, print));
   }
 
   /** Returns the steps up to the latest request that the client's session has sent. */
@@ -106,12 +153,35 @@ export class ClientSessions implements RequestSource {
     if (turn !== undefined) return turn;
     if (trail !== null && trail.outcome === undefined) return null;
     const { choices } = this.kernel;
-    return (progress.turn = runner.turn(trail, {
+    const source: DrawSource = {
       random: (draw) =>
         drawnValue(draw, choices.draw(choices.sharedStream(`session.${draw.label}`, client, defaultChoiceOf(draw)))),
       key: () => this.values.drawKey(client, keys, wantedKey?.()),
       unique: () => this.values.unique(),
-    }));
+    };
+    return (progress.turn = this.guarded(client, (print) => runner.turn(trail, source, print)));
+  }
+
+  /** Runs a client's session, and traces its output. If the session throws, that is a violation, and the result is null. */
+  private guarded<T>(client: string, run: (print: SessionPrinter | undefined) => T): T | null {
+    const progress = this.progressOf(client);
+    if (progress.hasFailed) return null;
+    const { trace, recorder, nodes, clientNames } = this.kernel;
+    const { completion, hasContinued } = progress;
+    const print: SessionPrinter = (text, hasSlept) => {
+      if (hasSlept || completion === 0) progress.laterOutput += text;
+      else if (!hasContinued) trace!.addOutput(completion, text);
+    };
+    progress.hasContinued = true;
+    progress.laterOutput = '';
+    try {
+      return run(trace === null ? undefined : print);
+    } catch (error) {
+      if (!(error instanceof ProtocolFault)) throw error;
+      progress.hasFailed = true;
+      this.showOutput(client, recorder.recordThrown(error, nodes.count + clientNames.indexOf(client), completion));
+      return null;
+    }
   }
 
   private progressOf(client: string): Progress {
@@ -127,7 +197,16 @@ export class ClientSessions implements RequestSource {
         },
         config.until,
       );
-      return { runner, trail: null, endedAt: config.clients?.start ?? 0, turn: undefined };
+      return {
+        runner,
+        trail: null,
+        endedAt: config.clients?.start ?? 0,
+        turn: undefined,
+        completion: 0,
+        hasContinued: false,
+        laterOutput: '',
+        hasFailed: false,
+      };
     });
   }
 }

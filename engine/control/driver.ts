@@ -2,6 +2,7 @@ import { ProtocolFault } from '../../base/errors.js';
 import type { System } from '../system.js';
 import type { Micros } from '../time.js';
 import { NONE } from '../trace/log.js';
+import { withOutputTo } from '../trace/output-receiver.js';
 import { ManualActions } from './manual-actions.js';
 import type { Intervention } from './intervention.js';
 import { RunLoop } from './run-loop.js';
@@ -91,13 +92,16 @@ export class Driver {
    * initializer.
    */
   guarded(body: () => boolean): boolean {
+    const { kernel } = this.system;
+    // The output of an invariant belongs to the latest event.
+    const print = (text: string): void => kernel.trace!.addOutput(kernel.current || kernel.events, text);
     try {
-      return body();
+      return withOutputTo(kernel.trace === null ? undefined : print, body);
     } catch (error) {
       if (!(error instanceof ProtocolFault)) throw error;
       // The error may have interrupted a step after its handler had returned.
       this.system.steps.handlers.ended();
-      const { recorder } = this.system.kernel;
+      const { recorder } = kernel;
       recorder.recordThrown(error, NONE, recorder.events);
       return this.loop.end('violation');
     }

@@ -1,11 +1,10 @@
 import { getOrInsert } from '../../base/maps.js';
 import type { Endpoint } from '../kernel/numbers.js';
-import type { HostServices } from '../config.js';
 import type { Interner } from '../kernel/interner.js';
 import { nodeKindOf } from '../protocol/node-kind.js';
 import type { NodeTable } from './nodes.js';
 import { programStepName } from '../programs/step-name.js';
-import { NAMELESS } from '../protocol/protocol-code.js';
+import { NAMELESS, type CodeWatch } from '../protocol/protocol-code.js';
 import { REQUEST_PREFIX } from '../protocol/runtime.js';
 
 /** The number of recent steps searched for a livelock cycle. It must be a power of two. */
@@ -32,7 +31,7 @@ export class HandlerLog {
   constructor(
     private readonly nodes: NodeTable,
     private readonly types: Interner,
-    private readonly host: HostServices | undefined,
+    private readonly host: CodeWatch | undefined,
   ) {
     this.progress = host?.progress;
   }

@@ -12,6 +12,7 @@ import type { NodeTimers } from './node-timers.js';
 import { programStepName } from '../programs/step-name.js';
 import { NOTHING } from '../protocol/nothing.js';
 import { locateProblem } from '../content/content-walker.js';
+import { codeWatchOf } from '../protocol/protocol-code.js';
 import type { Role } from '../protocol/protocol.js';
 import type { Plain } from '../protocol/shape.js';
 import type { AnyHandler } from '../protocol/runtime.js';
@@ -57,7 +58,7 @@ export class StepRunner {
     this.draftDurable = config.disk !== undefined;
     this.statesLevel = config.trace === 'states';
     this.isIntercepted = config.host?.intercept !== undefined;
-    this.handlers = new HandlerLog(kernel.nodes, kernel.types, config.host);
+    this.handlers = new HandlerLog(kernel.nodes, kernel.types, codeWatchOf(config.host));
     this.step = new StepNode(new NodeServices(kernel, timers));
     this.performer = new StepEffects(kernel, this.step.effects, sender, timers, hooks, this.handlers);
   }

@@ -1,8 +1,17 @@
 import type { HostServices } from '../config.js';
+import { ambientWatch } from '../../base/ambient-watch.js';
 import { asProtocolFault } from '../../base/errors.js';
 
 /** The watchdog key used for all protocol code if the host does not provide `keyOf`. */
 export const NAMELESS = 1;
+
+/** The services through which a run says which protocol code is running. */
+export type CodeWatch = Pick<HostServices, 'progress' | 'keyOf'>;
+
+/** Returns the watch of a run's host, or else that of the test which makes the run. */
+export function codeWatchOf(host: HostServices | undefined): CodeWatch | undefined {
+  return host?.progress === undefined ? ambientWatch()?.services : host;
+}
 
 /**
  * Runs protocol code other than handlers: `durable()`, `volatile()`, `role`, `recovered` and invariants. Only another
@@ -11,7 +20,7 @@ export const NAMELESS = 1;
 export class ProtocolCode {
   private readonly progress: Int32Array | undefined;
 
-  constructor(private readonly host?: HostServices) {
+  constructor(private readonly host?: CodeWatch) {
     this.progress = host?.progress;
   }
 

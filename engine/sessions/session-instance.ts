@@ -1,4 +1,4 @@
-import { textOfThrown, UsageError, ProtocolFault } from '../../base/errors.js';
+import { asProtocolFault, UsageError, ProtocolFault } from '../../base/errors.js';
 import { ownCodeHost, positionPrefix } from '../../base/own-code-host.js';
 import { framesOf, isInPackage } from '../../base/stack-frames.js';
 import { clone } from '../content/clone.js';
@@ -58,7 +58,8 @@ export class SessionInstance {
    * Runs the session up to its next `yield`.
    * @param outcome the outcome of the request that the session has yielded, if it was one
    * @returns the request or the duration of the sleep, or null if the session has returned
-   * @throws UsageError if the session throws or breaks a rule
+   * @throws ProtocolFault if the session throws, as a failed assertion does
+   * @throws UsageError if the session breaks a rule
    */
   resume(outcome: RequestOutcome | undefined, source: DrawSource): SessionRequest | Micros | null {
     const isFirst = this.generator === undefined;
@@ -98,7 +99,7 @@ export class SessionInstance {
       if (thrown instanceof SourceFailure) throw thrown.cause;
       if (thrown instanceof UsageError) throw thrown;
       if (thrown instanceof ProtocolFault) throw this.mistake(`breaks a rule: ${thrown.message}`, PURITY_HINT, thrown);
-      throw this.mistake(`throws ${textOfThrown(thrown)}`, THROW_HINT, thrown);
+      throw asProtocolFault(thrown, `the session of ${this.context.client}`);
     } finally {
       this.source = null;
       host?.leave(before);
@@ -190,7 +191,6 @@ export class SessionInstance {
 
 export const PURITY_HINT =
   'use client.random, and neither Math.random, the real clock nor variables outside the session';
-const THROW_HINT = 'a session cannot report a violation; put such a rule in the check of the scenario';
 const GENERATOR_HINT = 'write *session(client) { … } without async, and yield* in place of await';
 
 /** Thrown through a session that has called its client wrongly. The message continues "the session of c1". */

@@ -4,6 +4,7 @@ import { plainEquals } from '../content/plain.js';
 import type { RequestOutcome } from '../protocol/ports.js';
 import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
+import { withOutputTo } from '../trace/output-receiver.js';
 import { KEY_LABEL, UNIQUE_LABEL, type DrawSource } from './session-draw.js';
 import { SessionInstance, type SessionContext, type SessionRequest, PURITY_HINT } from './session-instance.js';
 import type { SessionChoices } from './session.js';
@@ -29,6 +30,9 @@ export interface SessionTurn extends SessionRequest {
   readonly choices: SessionChoices;
 }
 
+/** Takes the console output of a session, and whether the session has slept since its latest request. */
+export type SessionPrinter = (text: string, hasSlept: boolean) => void;
+
 /** A client that sleeps this many times in a row is taken to be idle for good. */
 const SLEEPS_MAX = 100_000;
 
@@ -46,18 +50,39 @@ export class SessionRunner {
   /**
    * @param from a trail that ends with an outcome, or null at the start of a run
    * @returns null if the client is idle from now on
+   * @throws ProtocolFault if the session throws
    */
-  turn(from: SessionTrail | null, source: DrawSource): SessionTurn | null {
+  turn(from: SessionTrail | null, source: DrawSource, print?: SessionPrinter): SessionTurn | null {
+    return this.advance(from, source, print, true);
+  }
+
+  /**
+   * Lets the session examine the outcome of its last request. It runs until it returns, or wants to send another.
+   *
+   * @throws ProtocolFault if the session throws
+   */
+  conclude(from: SessionTrail, source: DrawSource, print?: SessionPrinter): void {
+    this.advance(from, source, print, false);
+  }
+
+  private advance(
+    from: SessionTrail | null,
+    source: DrawSource,
+    print: SessionPrinter | undefined,
+    startsAgain: boolean,
+  ): SessionTurn | null {
     const choices = new Map<string, number[]>();
-    let instance = this.instanceAt(from);
+    let instance = withOutputTo(undefined, () => this.instanceAt(from));
     let trail = from;
     let sleep: Micros | undefined;
     // An exception leaves the generator in the middle of a step.
     this.#latest = undefined;
     let sleeps = 0;
+    const receiver = print && ((text: string) => print(text, (sleep ?? 0) > 0));
     while (sleeps < SLEEPS_MAX && (sleep ?? 0) <= this.idleAfter) {
       const drawn: number[] = [];
-      const yielded = instance.resume(trail?.outcome, recording(source, drawn, choices));
+      const yielded = withOutputTo(receiver, () => instance.resume(trail?.outcome, recording(source, drawn, choices)));
+      if (yielded === null && !startsAgain) return null;
       trail = yielded === null ? null : Object.freeze({ previous: trail, drawn, yielded });
       if (yielded === null) instance = new SessionInstance(this.context);
       else if (typeof yielded === 'number') {

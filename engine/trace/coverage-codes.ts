@@ -3,6 +3,7 @@
  * entry without a code is an ordinary check or a limit.
  */
 export const COVERAGE_CODES = [
+  'real-reading',
   'disabled-bug',
   'unknown-node',
   'unchanged-members',

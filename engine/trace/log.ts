@@ -202,8 +202,14 @@ export class TraceLog implements Restorable {
     timers.set(id, [...(timers.get(id) ?? []), change]);
   }
 
+  get hasOutput(): boolean {
+    return this.chunks.some(({ outputs }) => outputs.size > 0);
+  }
+
   /** Appends to the console output of the step that an event began. */
   addOutput(id: number, text: string): void {
+    // A state initializer runs before the first event.
+    if (id === 0) return;
     const { outputs } = this.chunkOf(id);
     outputs.set(id, (outputs.get(id) ?? '') + text);
   }

@@ -17,6 +17,7 @@ const GAPS = {
   'violation-in-sample': (properties) => `a sample violates ${properties}`,
   'violation-in-extra-run': () => 'an extra run had a violation',
   question: () => 'the scenario must answer a question',
+  'real-reading': () => 'a run depends on the real clock or on real randomness',
   'outside-state': () => 'state is kept outside the nodes',
   // Something that the user has asked for did not take place.
   'disabled-bug': () => 'the planted bug is disabled',

@@ -65,6 +65,7 @@ export function outcomeFields({ verdict, gap }: Outcome): { verdict: RunVerdict;
 /** Returns the gap if this entry of `notChecked` is something that the user has asked for. */
 export function missedObligation({ check, code }: Omit<NotChecked, 'reason'>, asked: Asked): GapFinding | undefined {
   switch (code) {
+    case 'real-reading':
     case 'disabled-bug':
     case 'unknown-node':
     case 'unchanged-members':

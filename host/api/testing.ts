@@ -23,10 +23,13 @@ import { withCallerStack, callersOf, ScenarioFailure } from './test-support/scen
 import { testSeeds, type SeedOptions } from './test-support/seed-test.js';
 import { simulate } from './test-support/simulate.js';
 import { testConsole } from '../../base/node/realm-bridge.js';
-import { warnOfLimits } from './test-support/warn-of-limits.js';
+import { gapText, warnOfLimits } from './test-support/warn-of-limits.js';
+import { watchingUserCode } from './test-support/watching-user-code.js';
 import { applySettings } from '../input/loading/apply-settings.js';
 import { runsOfTest } from '../../analysis/search/fixes/fix-budget.js';
 import { originOf } from '../../analysis/diagnosis/repro/origin.js';
+import { notCheckedIn } from '../../harness/check/coverage.js';
+import { missedObligation, ONE_RUN } from '../../harness/verdict/outcome.js';
 import { exploredProperties } from '../../harness/check/explored-run.js';
 
 export { ScenarioFailure } from './test-support/scenario-failure.js';
@@ -97,7 +100,7 @@ export function expectHolds(
   assertScenario(scenario);
   const callers = callersOf(expectHolds);
   try {
-    checkRun(scenario, run, page, 'expectHolds');
+    watchingUserCode(() => checkRun(scenario, run, page, 'expectHolds'));
   } catch (error) {
     if (!(error instanceof UsageError) || error.code !== 'needs-macrotask') throw withCallerStack(callers, error);
     const message = `${scenario.name} runs programs, which a test cannot simulate synchronously`;
@@ -185,8 +188,10 @@ function defaultRuns({ protocol }: Scenario, repro: Repro): number {
 
 /** @throws ScenarioFailure if a run that has not failed gets ?, for example because a written fault never took effect */
 function decided(run: ScenarioRun): ScenarioRun {
-  if (run.outcome === 'undecided') throw new ScenarioFailure(`? ${run.scenario.name}: undecided: ${run.whyUndecided}`);
-  return run;
+  if (run.outcome !== 'undecided') return run;
+  const missed = notCheckedIn(run.coverage).filter((entry) => missedObligation(entry, ONE_RUN) !== undefined);
+  const lines = [`? ${run.scenario.name}: undecided: ${run.whyUndecided}`, ...missed.map(gapText)];
+  throw new ScenarioFailure(lines.join('\n  '));
 }
 
 /** @throws ScenarioFailure if the repro fails */

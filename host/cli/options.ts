@@ -16,7 +16,7 @@ export const MORE_OPTIONS = 'More options:';
 export const HISTORY_FORMATS_HELP =
   "JSON lines, or by extension .edn (Jepsen), .txt or .log (Porcupine's kv and etcd logs)";
 
-export const LOGS_HELP = 'show the whole timeline, with all console output of programs';
+export const LOGS_HELP = 'show the whole timeline, with all console output';
 
 /** The help text of `--bug`, shared by all commands that accept it. */
 export const BUG_HELP = `enable a planted bug; "${NO_BUG}" disables the scenario's default bug`;

@@ -174,6 +174,18 @@ const REASONS: readonly Reason[] = [
     judges: [...CAMPAIGNS, 'expectNoFailure with a list'],
   },
   {
+    reason: 'a run depends on the real clock',
+    source: (hasGap) => ({
+      more: natural(),
+      onMessage: hasGap
+        ? 'if (Date.now() < 4e12) node.durable.seen++;'
+        : 'console.log(Date.now()); node.durable.seen++;',
+      world: AS_WRITTEN,
+    }),
+    // `verify` fails on any reading, and code that calls `runScenario` itself is not watched.
+    judges: ['run', 'run --seeds', 'replay', 'study', ...CAMPAIGNS, ...CHOSEN_RUNS],
+  },
+  {
     reason: 'a claim never takes effect',
     source: (hasGap) => ({
       more: `${natural()} onDisk: { synced() {}, failed() {} },`,

@@ -3,7 +3,8 @@ import { exercises, scenarioOfGoal, type Exercise } from '../../teaching/exercis
 import { ModuleInstance, type Exported, type OwnModule } from '../../harness/instances/module-instance.js';
 import { withOwnInstances } from '../../teaching/exercises/own-instances.js';
 import { examineSubmission } from '../../teaching/grading/examine-submission.js';
-import { REAL_TIMERS, realTimerFault } from '../../base/poison-globals.js';
+import { ambientSourcesOf } from '../../base/ambient-sources.js';
+import { realTimerFault } from '../../base/poison-globals.js';
 import { mapProtocols } from '../../engine/layout/system-protocol.js';
 import type { Scenario } from '../../harness/index.js';
 import type { CodePosition } from '../playground/code-problem.js';
@@ -73,11 +74,11 @@ export class StudentCode {
   }
 
   private rejectRealTimers(): void {
-    for (const name of REAL_TIMERS.filter((timer) => timer in globalThis)) {
-      const original = Reflect.get(globalThis, name) as (...args: unknown[]) => unknown;
-      Reflect.set(globalThis, name, (...args: unknown[]) => {
+    for (const { name, owner, key } of ambientSourcesOf(globalThis).filter(({ kind }) => kind === 'timer')) {
+      const original = Reflect.get(owner, key) as (...args: unknown[]) => unknown;
+      Reflect.set(owner, key, (...args: unknown[]) => {
         if (this.isRunning) throw realTimerFault(name);
-        return original(...args);
+        return original.apply(owner, args);
       });
     }
   }

@@ -250,9 +250,8 @@ export const runShape = z.object({
   syncs: count,
   faults: count.describe('The number of injected faults'),
   added: added.optional(),
-  story: listOf(storyLine).describe(
-    'A timeline of faults, leader changes, violations and the console output of programs',
-  ),
+  story: listOf(storyLine).describe('A timeline of faults, leader changes, violations and console output'),
+  hasHandlerOutput: z.literal(true).optional().describe('Present if handlers or sessions have printed that output'),
   captions: listOf(caption)
     .optional()
     .describe("For a built-in protocol's introduction: the sentences with which the Stage tells it"),

@@ -3,11 +3,18 @@ import { briefStoryLines, type BriefStory } from './explain-screen.js';
 import { copyLines, label, prose } from './layout.js';
 import { legibleReport } from './legible-report.js';
 import { violationLines } from './run-screen.js';
-import { captionLines } from './story-lines.js';
+import { captionLines, storyLines } from './story-lines.js';
 import type { Terminal } from './terminal.js';
 
 /** The violation may take this many lines, most of which are the drawing of a long counterexample. */
 const VIOLATION_LINES_MAX = 16;
+
+/** The key steps of programs quote their output. A handler prints only for a user who is debugging it. */
+function outputLines({ story, hasHandlerOutput }: RunReport, terminal: Terminal): string[] {
+  if (hasHandlerOutput !== true) return [];
+  const printed = story.filter(({ kind }) => kind === 'output');
+  return [label('output', '', terminal).trimEnd(), ...storyLines(printed, undefined, terminal)];
+}
 
 /**
  * Formats the default report of a minimized failure: the violation, the story, the suspect lines, the settings that
@@ -28,6 +35,7 @@ export function failureReport(
   return [
     ...violation,
     ...(shown.captions ? captionLines(shown.captions, terminal, false) : briefStoryLines(explanation, terminal)),
+    ...outputLines(shown, terminal),
     ...(shown.settingNotes ?? []).flatMap((note) => prose('note', note, terminal)),
     ...details,
     ...shown.files.map((file) => label('wrote', file, terminal)),

@@ -2,6 +2,7 @@ import { append, getOrInsert } from '../../../base/maps.js';
 import type { AnyProtocol, HostServices } from '../../../engine/index.js';
 import { partsOf } from '../../../engine/layout/parts-of.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
+import { codeWatchOf } from '../../../engine/protocol/protocol-code.js';
 import { qualified, type Part } from '../../../engine/protocol/system-layout.js';
 import type { Scenario } from '../../../harness/search-entry.js';
 
@@ -26,14 +27,15 @@ export class HandlerCoverage {
   readonly host: HostServices;
 
   constructor(host: HostServices = {}) {
+    const { progress = new Int32Array(2), keyOf: outerKeyOf } = codeWatchOf(host) ?? host;
     const keys = new Map<string, number>();
     const firstKeyOf = (name: string): number => {
       const [handler, node] = handlerIn(name);
       append(this.ran, handler, node);
-      return host.keyOf?.(name) ?? 1;
+      return outerKeyOf?.(name) ?? 1;
     };
     const keyOf = (name: string): number => getOrInsert(keys, name, () => firstKeyOf(name));
-    this.host = { progress: new Int32Array(2), ...host, keyOf };
+    this.host = { ...host, progress, keyOf };
   }
 
   missed(scenario: Scenario, marks: ReadonlyMap<string, number>): Missed {

@@ -1,8 +1,6 @@
 import type { ExplorationBounds } from '../../../engine/index.js';
 import { checkOptions, rules } from '../../tasks/check-options.js';
 import { diagnosticsOf } from '../../tasks/explore/load-model.js';
-import { watchAmbientCalls } from '../../workers/pool/ambient-calls.js';
-import { SHARED } from '../../workers/pool/jobs.js';
 import { counterexampleReport, exploreReport, searchReport } from '../../../analysis/report/explore-summary.js';
 import { exploreScreen } from '../../../analysis/report/text/explore-screen.js';
 import type { Scenario } from '../../../harness/index.js';
@@ -13,6 +11,7 @@ import { sizeAttempts } from '../../../analysis/search/explore/own-size.js';
 import { search } from '../../../analysis/search/explore/search/search.js';
 import { failureText, printed } from './failure-text.js';
 import { ScenarioFailure } from './scenario-failure.js';
+import { watchingAllCode, watchingUserCode } from './watching-user-code.js';
 import { yieldAtTimes } from './yield-at-times.js';
 import type { ModelViolation } from '../../../analysis/search/explore/model/monitors/violation.js';
 import type { PathStep } from '../../../analysis/search/explore/model/step.js';
@@ -76,7 +75,9 @@ function* testInSlices(scenario: Scenario, options: ExplorationOptions, call: st
   const { counterexample } = result;
   const found =
     counterexample &&
-    confirm(scenario, { counterexample, bounds: model.limits, repro: startingRepro(scenario, {}, bug) });
+    watchingUserCode(() =>
+      confirm(scenario, { counterexample, bounds: model.limits, repro: startingRepro(scenario, {}, bug) }),
+    );
   const { repro, ...confirmation } = { repro: undefined, ...found };
   const report = exploreReport({
     scenario: scenario.name,
@@ -98,19 +99,17 @@ function* testInSlices(scenario: Scenario, options: ExplorationOptions, call: st
   const screen = printed((terminal) => [exploreScreen(report, terminal)]);
   if (repro === undefined) throw new ScenarioFailure(screen);
   const advice = { reproduce: 'this test', look: page ?? `${call}, { page: 'run.html' })`, ...(page && { page }) };
-  throw new ScenarioFailure(`${screen}\n\n${failureText(scenario, repro, { ...advice, seen: report.counterexample })}`);
+  const failure = watchingUserCode(() => failureText(scenario, repro, { ...advice, seen: report.counterexample }));
+  throw new ScenarioFailure(`${screen}\n\n${failure}`);
 }
 
-/** The search itself reads no clock and draws no random numbers, so every such call in a slice is the protocol's. */
 function* watchingAmbientCalls<T>(warnings: Set<string>, slices: Slices<T>): Slices<T> {
   for (;;) {
-    const restore = watchAmbientCalls(new Int32Array(SHARED.length).fill(1), (warning) => warnings.add(warning));
-    try {
-      const slice = slices.next();
-      if (slice.done === true) return slice.value;
-    } finally {
-      restore();
-    }
+    const slice = watchingAllCode(
+      () => slices.next(),
+      (warning) => warnings.add(warning),
+    );
+    if (slice.done === true) return slice.value;
     yield;
   }
 }

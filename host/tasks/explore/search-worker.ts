@@ -9,7 +9,7 @@ import { VisitedSet } from '../../../analysis/search/explore/search/visited-set.
 import { portableName } from '../../input/loading/file-reads.js';
 import { ReadRecorder } from '../../input/loading/read-recorder.js';
 import { recordVariables } from '../../input/loading/variable-reads.js';
-import { watchAmbientCalls } from '../../workers/pool/ambient-calls.js';
+import { watchAmbientCalls } from '../../workers/ambient/ambient-calls.js';
 import { LOADING, SHARED } from '../../workers/pool/jobs.js';
 import { watchOwnCode } from '../../workers/pool/own-code-watch.js';
 import { restrictProcess } from '../../workers/pool/protocol-process.js';
@@ -40,7 +40,7 @@ restrictProcess(
 watchOwnCode(progress, () => IN_CHECK);
 
 const ambient: string[] = [];
-watchAmbientCalls(progress, (warning) => ambient.push(warning));
+watchAmbientCalls(progress, { warn: (warning) => ambient.push(warning) });
 
 /** Makes the calls that run protocol code visible to the watchdog. */
 function watch(system: ProtocolModel): void {

@@ -3,7 +3,8 @@ import crypto from 'node:crypto';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
-import { trap, withPoisonedBuiltIns, type PoisonProperty } from '../../../base/poison-globals.js';
+import { ambientSourcesOf } from '../../../base/ambient-sources.js';
+import { poisonSource, trap, withPoisonedBuiltIns, type PoisonProperty } from '../../../base/poison-globals.js';
 
 /**
  * The Node functions whose results depend on the machine or the time. Pure functions such as `createHash` are allowed.
@@ -25,6 +26,7 @@ export function withPoisonedGlobals<T>(action: () => T): T {
 }
 
 function poisonNode(poison: PoisonProperty): void {
+  for (const source of ambientSourcesOf({}, (id) => process.getBuiltinModule(id))) poisonSource(poison, source);
   poison(globalThis, 'process', { value: poisonedProcess() });
   for (const [module, prefix, poisoned] of MODULES) {
     for (const [name, value] of Object.entries(module)) {

@@ -1,5 +1,5 @@
 import { isFault } from '../../../engine/control/intervention.js';
-import type { TraceLevel } from '../../../engine/index.js';
+import type { TraceLayout, TraceLevel } from '../../../engine/index.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { addedReport } from '../../../analysis/report/json/added-report.js';
 import { checksReport } from '../../../analysis/report/json/checks-report.js';
@@ -41,13 +41,7 @@ export function reportOf(
   const added = addedReport(run.added);
   const { sent, delivered, dropped, bytes, syncs } = result.statistics;
   const layout = traceLayout(scenario);
-  // Under an operating system, any step may print something.
-  const storyKinds = nodeKindOf(scenario.protocol).boot === undefined ? STORY_KINDS : undefined;
-  const isFailureOfPrograms = storyKinds === undefined && run.verdict === 'violation' && result.trace !== null;
-  const ofOperation = isFailureOfPrograms ? operationStory(run) : undefined;
-  // A server prints many lines in each step, and the story of the operation says more than any twelve of them.
-  const related = ofOperation ? new Set<number>() : isFailureOfPrograms ? relatedSteps(run) : undefined;
-  const traced = result.trace && storyOf(result.trace.events(storyKinds), layout, related, result.formerLeaders);
+  const { ofOperation, ...timeline } = timelineOf(run, layout);
   const hasCpu = (node: string): boolean => partOfNode(scenario.protocol, node)?.cpu !== undefined;
   return {
     kind: 'scenario',
@@ -82,7 +76,7 @@ export function reportOf(
     syncs,
     faults: faultsInjected(run),
     ...(added === undefined ? {} : { added }),
-    story: traced ?? storyOfFaults(result),
+    ...timeline,
     ...(scenario.teaches === undefined ? {} : { teaches: scenario.teaches }),
     ...publishedReport(scenario),
     ...causesOf(run, ofOperation),
@@ -91,6 +85,24 @@ export function reportOf(
     ...written,
     ...notesReport(run, outputs.notes ?? []),
   };
+}
+
+interface Timeline extends Pick<RunReport, 'story' | 'hasHandlerOutput'> {
+  /** For a failure of programs, the story of the failing operation. */
+  readonly ofOperation: readonly ChainLink[] | undefined;
+}
+
+function timelineOf(run: ScenarioRun, layout: TraceLayout | undefined): Timeline {
+  const { scenario, result } = run;
+  const hasPrograms = nodeKindOf(scenario.protocol).boot !== undefined;
+  const hasHandlerOutput = !hasPrograms && result.trace?.hasOutput === true;
+  const storyKinds = hasPrograms || hasHandlerOutput ? undefined : STORY_KINDS;
+  const isFailureOfPrograms = hasPrograms && run.verdict === 'violation' && result.trace !== null;
+  const ofOperation = isFailureOfPrograms ? operationStory(run) : undefined;
+  // A server prints many lines in each step, and the story of the operation says more than any twelve of them.
+  const related = ofOperation ? new Set<number>() : isFailureOfPrograms ? relatedSteps(run) : undefined;
+  const traced = result.trace && storyOf(result.trace.events(storyKinds), layout, related, result.formerLeaders);
+  return { story: traced ?? storyOfFaults(result), ...(hasHandlerOutput && { hasHandlerOutput }), ofOperation };
 }
 
 function notesReport(run: ScenarioRun, ofCommand: readonly string[]): Pick<RunReport, 'notes' | 'settingNotes'> {

@@ -1,4 +1,4 @@
-import { watchAmbientCalls } from './ambient-calls.js';
+import { watchAmbientCalls } from '../ambient/ambient-calls.js';
 import { RunawayHandler, type SubmitOptions } from './executor.js';
 import { jobContext, runJob, type JobContext, type RunningJob } from './job-runner.js';
 import { SHARED, type WorkerMessage } from './jobs.js';
@@ -36,7 +36,10 @@ export class InThreadRunner {
     const stop = (): void => void (this.progress[SHARED.stop] = 1);
     if (signal?.aborted === true) stop();
     signal?.addEventListener('abort', stop);
-    const restores = [watchAmbientCalls(this.progress, this.warn), listenForLateHandlers()];
+    const restores = [
+      watchAmbientCalls(this.progress, { warn: this.warn, printsAtOnce: true }),
+      listenForLateHandlers(),
+    ];
     try {
       return await runJob(job, this.context);
     } catch (error) {

@@ -4,7 +4,7 @@ import { permitOnly } from '../../input/loading/permitted-code.js';
 import { ReadRecorder } from '../../input/loading/read-recorder.js';
 import { scenarioWarnings } from '../../input/loading/scenario-warnings.js';
 import { activeLoader } from '../code-cache/active-loader.js';
-import { watchAmbientCalls } from './ambient-calls.js';
+import { watchAmbientCalls } from '../ambient/ambient-calls.js';
 import { jobContext, runJob, type RunningJob } from './job-runner.js';
 import { FORGET_SCENARIOS, SHARED, type WorkerMessage } from './jobs.js';
 import { listenForLateHandlers } from './late-handlers.js';
@@ -42,7 +42,7 @@ loadActivity.subscribe(() => void Atomics.add(progress, SHARED.files, 1));
 testActivity.subscribe((test) => post({ type: 'test', test: String(test) }));
 scenarioWarnings.subscribe((text) => post({ type: 'warning', text: String(text) }));
 restrictProcess(() => Atomics.load(progress, SHARED.handler) !== 0, print);
-watchAmbientCalls(progress, (text) => post({ type: 'warning', text }));
+watchAmbientCalls(progress, { warn: (text) => post({ type: 'warning', text }) });
 watchOwnCode(progress, context.host.keyOf!);
 listenForLateHandlers();
 // The default of 10 can be used up by the engine's frames between two functions of the protocol.

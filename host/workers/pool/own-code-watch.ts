@@ -1,4 +1,4 @@
-import { setOwnCodeHost } from '../../../base/own-code-host.js';
+import { ownCodeHost, setOwnCodeHost } from '../../../base/own-code-host.js';
 import { locateFrame } from '../../input/loading/user-sources.js';
 import { SHARED } from './jobs.js';
 import { SESSION_CODE } from '../../../engine/sessions/session-instance.js';
@@ -11,12 +11,19 @@ export function isSessionRunning(): boolean {
   return running === SESSION_CODE;
 }
 
+/** True while a user's model or history function runs in this thread. */
+export function isCheckRunning(): boolean {
+  return running !== undefined && !isSessionRunning();
+}
+
 /**
  * Lets the watchdog see the calls of a user's model, history function or session in this thread, as it sees handlers.
  *
  * @param keyOf returns the value of `SHARED.handler` for the named function
+ * @returns a function that ends the watch
  */
-export function watchOwnCode(progress: Int32Array, keyOf: (name: string) => number): void {
+export function watchOwnCode(progress: Int32Array, keyOf: (name: string) => number): () => void {
+  const outer = ownCodeHost();
   setOwnCodeHost({
     enter(name) {
       const before = progress[SHARED.handler]!;
@@ -32,4 +39,5 @@ export function watchOwnCode(progress: Int32Array, keyOf: (name: string) => numb
     // During a run of `verify`, files cannot be read.
     locate: (frame) => unlessProtocolFails(() => locateFrame(frame)),
   });
+  return () => setOwnCodeHost(outer);
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import {
   ms,
+  Simulation,
   type ClientsConfig,
   type ClientSession,
   type OperationSpec,
@@ -180,18 +181,44 @@ describe('the target of an operation', () => {
   });
 });
 
+describe('an exception in a session', () => {
+  const failsAtThirdTicket: ClientSession = function* (client) {
+    const taken = yield* client.request('take', {}, { target: 'n1' });
+    if (taken.outcome === 'ok' && taken.value.number === 3) throw new RangeError('sold out');
+  };
+  const violation = {
+    property: 'no-exceptions',
+    node: 'c1',
+    message: 'the session of c1 threw RangeError: sold out',
+    stack: [{ file: expect.stringContaining('sessions.test.ts') as string }],
+  };
+  const resultOf = (clients: Partial<ClientsConfig>, more: Partial<SimulationConfig> = {}) =>
+    new Simulation({ ...configOf(clients, more), seed: '1' }).run();
+
+  it('is a violation, with its line', () => {
+    expect(resultOf({ session: failsAtThirdTicket }).violations).toMatchObject([violation]);
+  });
+
+  it('is a violation after the last entry of a script too', () => {
+    const { operations } = resultOf({ session: failsAtThirdTicket });
+    const follow = (script: readonly ScriptedOperation[]) => resultOf({}, { session: failsAtThirdTicket, script });
+    expect(follow(operations).violations).toMatchObject([violation]);
+    expect(follow(operations.slice(0, 2)).violations).toEqual([]);
+  });
+
+  it('is a violation before the first request', () => {
+    const session: ClientSession = function* (client) {
+      yield* client.sleep(JSON.parse('') as number);
+    };
+    expect(resultOf({ session })).toMatchObject({ ending: 'violation', violations: [{ property: 'no-exceptions' }] });
+  });
+});
+
 describe('a mistake in a session', () => {
   const HERE = String.raw`sessions\.test\.ts:\d+:\d+: the session of c1 `;
   // These functions break the types on purpose.
   // oxlint-disable-next-line typescript/no-explicit-any
   const MISTAKES: readonly (readonly [string, (client: any) => unknown, string])[] = [
-    [
-      'throws',
-      function* (client) {
-        (yield* client.request('refuse')).value.number.toFixed();
-      },
-      `${HERE}throws TypeError`,
-    ],
     [
       'forgets a yield',
       function* (client) {

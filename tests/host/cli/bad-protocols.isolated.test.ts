@@ -95,7 +95,11 @@ describe('misbehaving protocols', () => {
       { onMessage: 'node.durable.seen += Math.random();' },
       /Math\.random is not deterministic.*onMessage\.Ping/,
     ],
-    ['the real clock', { onMessage: 'node.durable.seen = Date.now();' }, /Date is not deterministic.*onMessage\.Ping/],
+    [
+      'the real clock',
+      { onMessage: 'node.durable.seen = Date.now();' },
+      /Date\.now is not deterministic.*onMessage\.Ping/,
+    ],
     [
       'the process id',
       { onMessage: 'node.volatile.last = process.pid;' },
@@ -190,12 +194,13 @@ describe('misbehaving protocols', () => {
     expect([status, stderr]).toEqual([0, 'ordinary exit\n']);
   });
 
-  it('have all their output redirected to standard error', () => {
+  it('keep their output out of the result on standard output', () => {
     const printing = 'if (node.durable.seen++ === 0) { console.log("one"); process.stdout.write("two\\n"); }';
     place.write('toy.ts', toyScenario({ onMessage: printing }));
     const { stdout, stderr } = place.spawn(['run', 'toy.ts', '--json']);
-    expect(JSON.parse(stdout)).toMatchObject({ verdict: 'ok' });
-    expect(stderr).toBe('one\ntwo\n'.repeat(3));
+    const { verdict, story } = JSON.parse(stdout) as { verdict: string; story: { text: string }[] };
+    expect([verdict, story.map(({ text }) => text)]).toEqual(['ok', ['one', 'one', 'one']]);
+    expect(stderr).toBe('two\n'.repeat(3));
   });
 
   it('that loop in a timer show a progress line until they are stopped', async () => {

@@ -14,7 +14,7 @@ afterAll(() => place.remove());
 function scenarioFile(name: string, onMessage: string): string {
   const source = toyScenario({
     outside: 'const hangAt = Number(process.env.HANG_AT); let runs = 0;',
-    onTimer: `if (node.id === 'n1' && node.volatile.last++ === 0 && ++runs >= hangAt) { console.error('endless'); for (;;); }`,
+    onTimer: `if (node.id === 'n1' && node.volatile.last++ === 0 && ++runs >= hangAt) { process.stderr.write('endless'); for (;;); }`,
     onMessage,
     world: `faults: [10, 30, 50].map((at) => ({ do: 'pause', target: 'n3', at: at + 'ms', for: '5ms' }))`,
   });

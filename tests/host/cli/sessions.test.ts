@@ -167,11 +167,6 @@ describe('a mistake', () => {
       `calls Math.random at .*random.ts:${line}:[^]*use client.random`,
     ],
     ['clock', fenceFile(`Date.now(); ${INCREMENT}`), 'calls Date.now[^]*client.sleep'],
-    [
-      'throws',
-      fenceFile(`JSON.parse('');${INCREMENT}`),
-      `throws.ts:${line}:\\d+: the session of c1 throws SyntaxError`,
-    ],
     ['node', fenceFile(INCREMENT.replace("'locks'", "'lock'")), `node.ts:${line}:.*expected one of locks, store`],
     ['async', fenceFile().replace('*session', 'async *session'), 'clients.session: .*got an async function'],
     ['rate', fenceFile().replace('count: 3,', 'count: 3, rate: 5,'), 'replace clients.rate'],

@@ -11,7 +11,8 @@ import type {
   Random,
 } from '../../../../engine/index.js';
 import { partOfNode } from '../../../../engine/layout/parts-of.js';
-import { ProtocolCode } from '../../../../engine/protocol/protocol-code.js';
+import { codeWatchOf, ProtocolCode } from '../../../../engine/protocol/protocol-code.js';
+import { withOutputTo } from '../../../../engine/trace/output-receiver.js';
 import { REQUEST_PREFIX } from '../../../../engine/protocol/runtime.js';
 import { splitQualified } from '../../../../engine/protocol/system-layout.js';
 import { changesBetween } from '../../../../engine/trace/changes.js';
@@ -82,7 +83,8 @@ export function watchCall(call: Call, facts: RunFacts, withStacks = false, focus
   const progress = facts.host?.progress;
   if (progress !== undefined) progress[0]!++;
   const name = `a handler of ${call.node.id}, which explain ran again on an edited state`;
-  return new ProtocolCode(facts.host).call(name, () => new WatchedCall(call, facts, withStacks, focus).execute());
+  const execute = (): Execution => new WatchedCall(call, facts, withStacks, focus).execute();
+  return withOutputTo(undefined, () => new ProtocolCode(codeWatchOf(facts.host)).call(name, execute));
 }
 
 /** Returns the fields of a message between nodes that its handler neither reads, nor stores, nor sends on. */

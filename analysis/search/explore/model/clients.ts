@@ -338,6 +338,8 @@ export class ModelClients {
     const { turn } = open!;
     const hasEnded = turn !== undefined && outcome.type !== 'invoke';
     const trail = hasEnded && { trail: withOutcome(turn.trail, sessionOutcome(outcome)) };
+    const failure = trail && this.workload.sessions.failureAfter(after.name, trail.trail, state.nextUnique);
+    if (failure) return failure;
     const next = withClient({ ...state, ...result }, { ...after, ...trail });
     return { ...next, replies: new Set([...next.replies].filter((reply) => this.awaits(next, reply))) };
   }

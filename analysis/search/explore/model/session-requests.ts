@@ -1,11 +1,14 @@
+import { ProtocolFault } from '../../../../base/errors.js';
 import { getOrInsert } from '../../../../base/maps.js';
 import { keyName } from '../../../../engine/clients/workload.js';
 import { sessionOf } from '../../../../engine/config.js';
 import { requestProblem } from '../../../../engine/sessions/request-problem.js';
 import { repeatingSource, type DrawSource, type RandomDraw } from '../../../../engine/sessions/session-draw.js';
+import { SESSION_CODE } from '../../../../engine/sessions/session-instance.js';
 import { SessionRunner, type SessionTrail, type SessionTurn } from '../../../../engine/sessions/session-runner.js';
 import { ChoiceTree, TooManyDraws } from './choice-tree.js';
 import { encode } from './encoding.js';
+import { violationOf, type ModelViolation } from './monitors/violation.js';
 import type { RequestTemplate } from './request-templates.js';
 import { notExplorable, type Setup } from './setup.js';
 
@@ -16,6 +19,7 @@ export class SessionRequests {
   hasSlept = false;
   private readonly runners = new Map<string, SessionRunner>();
   private readonly known = new Map<string, readonly SessionTurn[]>();
+  private readonly failures = new Map<string, ModelViolation | null>();
 
   /** @param keys the indices of the keys that the clients use */
   constructor(
@@ -44,10 +48,32 @@ export class SessionRequests {
     });
   }
 
-  private branches(run: () => SessionTurn | null): (SessionTurn | null)[] {
+  /** Returns the violation if the session can throw after the outcome with which its trail ends. */
+  failureAfter(client: string, trail: SessionTrail, unique: number): ModelViolation | null {
+    return getOrInsert(this.failures, encode([client, trail, unique]), () => {
+      const found = this.branches(() => {
+        let next = unique;
+        try {
+          this.runnerOf(client).conclude(
+            trail,
+            this.sourceWith(() => next++),
+          );
+          return null;
+        } catch (error) {
+          if (!(error instanceof ProtocolFault)) throw error;
+          return { ...violationOf(error, SESSION_CODE), message: error.message };
+        }
+      });
+      return found.find((violation) => violation !== null) ?? null;
+    });
+  }
+
+  private branches<T>(run: () => T): T[] {
     try {
       return this.tree.branches(run);
     } catch (error) {
+      // No step of the model leads to a failure before the first request.
+      if (error instanceof ProtocolFault) throw notExplorable(SESSION_CODE, error.message);
       throw error instanceof TooManyDraws
         ? notExplorable('clients.session', 'it makes too many random choices between two requests')
         : error;

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { watchAmbientCalls } from '../../../../host/workers/pool/ambient-calls.js';
+import { watchAmbientCalls } from '../../../../host/workers/ambient/ambient-calls.js';
 import { evaluate, evaluateReally } from './results.js';
 
 const SLEEP = `const { setTimeout: sleep } = require('timers/promises');`;
@@ -34,7 +34,7 @@ describe('clocks', () => {
   test('do not trigger the check for ambient calls', async () => {
     const warn = vi.fn();
     const progress = new Int32Array(16);
-    const restore = watchAmbientCalls(progress, warn);
+    const restore = watchAmbientCalls(progress, { warn });
     const active = `globalThis.watch(1); ${readings.replace('return', 'Math.random(); const all =')} watch(0); return all;`;
     vi.stubGlobal('watch', (value: number) => progress.fill(value));
     expect(await evaluate(active).finally(() => (restore(), vi.unstubAllGlobals()))).toEqual(expected);

@@ -2,12 +2,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { CheckError } from '../../checkers/check-error.js';
 import { UsageError } from '../../base/errors.js';
 import { codeVersion } from '../input/loading/code-version.js';
+import type { FileReads } from '../input/loading/file-reads.js';
+import { importedFiles } from '../input/loading/imported-files.js';
 import { isSelfContained } from '../input/loading/self-contained.js';
 import { programFiles } from '../input/loading/program-files.js';
 import { WorkerPool } from '../workers/pool/pool.js';
 import type { CommandContext } from './context.js';
 import { OptimizerTuning } from './optimizer-tuning.js';
 import { printInputError } from './print-input-error.js';
+import { ReadFiles } from './read-files.js';
 
 /**
  * The interval at which the contents of the files are compared. Unlike `fs.watch`, polling works with every editor's
@@ -18,7 +21,7 @@ const POLL_MS = 250;
 const STOPPING_MS_MAX = 1_000;
 
 /**
- * Calls `round`, and calls it again whenever the file, one of its programs or one of their relative imports changes,
+ * Calls `round`, and calls it again whenever the file, one of its programs or any file that a run has read changes,
  * until the user presses Ctrl-C. A change cancels the round in progress. Invalid input, such as a syntax error, is
  * printed and ends only that round.
  */
@@ -30,15 +33,17 @@ export async function watch(
   const { terminal, signal } = context;
   const ended = new AbortController();
   const observer = new OptimizerTuning();
+  let read = new ReadFiles(file);
+  const onReads = (reads: FileReads): void => read.add(reads);
   const newPool = (): WorkerPool =>
-    new WorkerPool({ onLog: (text) => terminal.err(text.replace(/\n$/, '')), observer });
+    new WorkerPool({ onLog: (text) => terminal.err(text.replace(/\n$/, '')), observer, onReads });
   let pool = newPool();
   let programs: readonly string[] = [];
   try {
     while (!signal.aborted) {
       const versions = new Map([[file, codeVersion(file)]]);
       const wasSelfContained = isSelfContained(file);
-      const changed = untilChanged(versions, AbortSignal.any([signal, ended.signal]));
+      const changed = untilChanged(versions, read, AbortSignal.any([signal, ended.signal]));
       const watchedRound: typeof round = async (own) => {
         // If the scenario is invalid, the round will say so, and the programs that it last had are still watched.
         programs = await programFiles(file, own.pool).catch(() => programs);
@@ -49,11 +54,12 @@ export async function watch(
       if (ending === 'finished') terminal.err(`watching ${file} for changes   (press Ctrl-C to stop)`);
       await changed;
       // A warm worker is much faster than a new one.
-      if (ending !== 'stuck' && wasSelfContained && isSelfContained(file)) pool.forgetScenarios();
+      if (ending !== 'stuck' && wasSelfContained && canBeLoadedAgain(file, read)) await pool.forgetScenarios();
       else {
         await pool.close();
         pool = newPool();
       }
+      read = new ReadFiles(file);
       if (!signal.aborted) terminal.err(`\n${file} or a file that it imports has changed`);
     }
   } finally {
@@ -62,10 +68,23 @@ export async function watch(
   }
 }
 
+/** True if a warm worker would see every change. It keeps JavaScript modules, and what it knows of `tsconfig.json`. */
+function canBeLoadedAgain(file: string, read: ReadFiles): boolean {
+  const sources = importedFiles([file]);
+  const hasJavaScript = read.existing().some((path) => /\.[cm]?js$/.test(path));
+  return isSelfContained(file) && !hasJavaScript && read.changed().every((path) => sources.has(path));
+}
+
 /** Resolves when a file no longer has its version, or the signal is aborted. Files may be added in the meantime. */
-async function untilChanged(versions: ReadonlyMap<string, string | undefined>, signal: AbortSignal): Promise<void> {
+async function untilChanged(
+  versions: ReadonlyMap<string, string | undefined>,
+  read: ReadFiles,
+  signal: AbortSignal,
+): Promise<void> {
+  const isUnchanged = (): boolean =>
+    read.changed().length === 0 && [...versions].every(([file, version]) => codeVersion(file) === version);
   do await sleep(POLL_MS, undefined, { signal }).catch(() => {});
-  while (!signal.aborted && [...versions].every(([file, version]) => codeVersion(file) === version));
+  while (!signal.aborted && isUnchanged());
 }
 
 async function runRound(

@@ -37,6 +37,10 @@ export function scratchFolder(): string {
   return mkdtempSync(join(tmpdir(), SCRATCH_PREFIX));
 }
 
+export function isScratchPath(path: string): boolean {
+  return path.includes(SCRATCH_PREFIX);
+}
+
 export function hashIfReadable(file: string): string | undefined {
   try {
     return sha256Of(file);

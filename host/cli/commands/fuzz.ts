@@ -99,7 +99,7 @@ export function addFuzz(program: Command, context: CommandContext, done: (code: 
     .option('--html <file>', MATRIX_HELP)
     .option('--junit <file>', 'write the result as JUnit XML, for a CI server')
     .addOption(
-      new Option('--watch', 'run again when the scenario file or its imports change, failed seeds first').conflicts([
+      new Option('--watch', 'run again when a file that the runs have read changes, failed seeds first').conflicts([
         'resume',
         'json',
         'pool',

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:http';
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Command } from 'commander';
 import { UsageError } from '../../../base/errors.js';
@@ -54,27 +54,21 @@ Examples:
     )
     .action(async (name: string | undefined, asked: OpenFlags) => {
       const { terminal } = context;
-      const { CAP_LESSON, pageFor } = await import('../../input/files/page-for.js');
+      const { CAP_LESSON } = await import('../../input/files/page-for.js');
+      const { currentPage } = await import('../current-page.js');
       const target =
         name === undefined || name === CAP_LESSON ? name : await chosenScenario(name, 'open', asked.bug, terminal);
       const flags = target === undefined ? asked : await withPlantedBug(target, asked);
       if (target !== undefined) terminal.progress(`loading ${target}`);
       const onNote = (note: string): void => terminal.err(`note: ${note}`);
-      const page = await pageFor(target, { ...flags, onNote }, context.pool);
+      const page = await currentPage(target, { ...flags, onNote }, context.pool, terminal);
       const site = target === undefined ? builtSite() : null;
       if (site?.isStale) onNote('the site is older than the visualizer; run `npm run site` to update its pages');
-      const fileAt = (path: string): ServedFile | undefined => {
+      const fileAt = async (path: string): Promise<ServedFile | undefined> => {
         if (site !== null) return site.fileAt(path);
-        return path === '/' ? { type: HTML_TYPE, body: page() } : undefined;
+        return path === '/' ? { type: HTML_TYPE, body: await page() } : undefined;
       };
-      const server = createServer((request, response) => {
-        // Guard against DNS rebinding: a request for any other host name may come from a remote page.
-        const host = (request.headers.host ?? '').replace(/:\d+$/, '');
-        if (host !== '127.0.0.1' && host !== 'localhost') return response.writeHead(403).end();
-        const file = fileAt(request.url!.split('?')[0]!);
-        if (file === undefined) return response.writeHead(404).end();
-        return response.writeHead(200, { 'content-type': file.type, 'cache-control': 'no-store' }).end(file.body);
-      });
+      const server = createServer((request, response) => void respond(request, response, fileAt));
       const port = await (flags.port === undefined ? listenOnUsualPort(server, onNote) : listen(server, flags.port));
       const subject = target ?? (site === null ? 'the catalogue' : 'the site');
       terminal.out(`${subject} is at http://127.0.0.1:${port}/   (press Ctrl-C to stop)`);
@@ -84,6 +78,26 @@ Examples:
       server.closeAllConnections();
       done(EXIT.ok);
     });
+}
+
+async function respond(
+  request: IncomingMessage,
+  response: ServerResponse,
+  fileAt: (path: string) => Promise<ServedFile | undefined>,
+): Promise<unknown> {
+  // Guard against DNS rebinding: a request for any other host name may come from a remote page.
+  const host = (request.headers.host ?? '').replace(/:\d+$/, '');
+  if (host !== '127.0.0.1' && host !== 'localhost') return response.writeHead(403).end();
+  try {
+    const file = await fileAt(request.url!.split('?')[0]!);
+    if (file === undefined) return response.writeHead(404).end();
+    return response.writeHead(200, { 'content-type': file.type, 'cache-control': 'no-store' }).end(file.body);
+  } catch (error) {
+    // An edit has broken the code, and the next one may repair it.
+    const headers = { 'content-type': 'text/plain; charset=utf-8', 'x-content-type-options': 'nosniff' };
+    const hint = error instanceof UsageError ? (error.hint ?? '') : '';
+    return response.writeHead(500, headers).end(`${(error as Error).message}\n${hint}`);
+  }
 }
 
 /** Returns the port on which the server listens. */

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { isScript, extensionOf, isYaml, textIfReadable } from '../files/files.js';
+import { typeScriptSourceOf } from './typescript-source.js';
 
 /**
  * The files that an import path can resolve to, following the same rules as the scenario loader. For example,
@@ -25,6 +26,9 @@ export function importedFiles(
 ): Map<string, string> {
   const texts = new Map<string, string>();
   const add = (path: string): void => {
+    // A scenario gets the TypeScript file, but a program may get the JavaScript file beside it.
+    const source = typeScriptSourceOf(path);
+    if (source !== undefined && source !== path) add(source);
     const found = CANDIDATES.map((meant) => meant(path)).find(
       (one) => texts.has(one) || textIfReadable(one) !== undefined,
     );

@@ -1,4 +1,4 @@
-import { dirname, posix } from 'node:path';
+import { posix } from 'node:path';
 import type { TransformOptions } from 'jiti';
 import { posixPath } from '../../../base/node/native-paths.js';
 import { isInPackage } from '../../../base/stack-frames.js';
@@ -10,6 +10,7 @@ import {
   resolveModule,
   unlessFailed,
 } from '../../../programs/javascript/loader/index.js';
+import { typeScriptSourceOf } from './typescript-source.js';
 
 interface Compiled {
   readonly code: string;
@@ -18,8 +19,8 @@ interface Compiled {
 
 type Transform = (input: TransformOptions) => Compiled;
 
-/** An import of a package or an alias, in jiti's output. Splitbrain's own modules are never aliases. */
-const BARE_IMPORT = /\b(jitiImport|require)\((["'])(?![./]|splitbrain\b)([^"'\n]+)\2\)/g;
+/** An import in jiti's output. Splitbrain's own modules are never aliases. */
+const IMPORT = /\b(jitiImport|require)\((["'])(?!\/|splitbrain\b)([^"'\n]+)\2\)/g;
 
 /**
  * Adapts jiti's compiler, so that a TypeScript file means what it means to tsc with the nearest `tsconfig.json`. By
@@ -41,17 +42,30 @@ export function likeTsc(
       const emitted = compilation && unlessFailed(() => compileBeyondTypes(file, source, compilation));
       return compile(emitted === undefined ? input : { ...input, source: emitted, ts: false });
     });
-    return { ...output, code: withoutAliases(file, output.code) };
+    return { ...output, code: withResolvedImports(file, output.code) };
   };
 }
 
-/** Replaces each import that `paths` or `baseUrl` resolves with a relative one. */
-function withoutAliases(file: string, code: string): string {
-  return code.replace(BARE_IMPORT, (call, load: string, _quote, specifier: string) => {
-    const target = unlessFailed(() =>
-      aliasedPaths(specifier, file).length === 0 ? undefined : resolveModule(specifier, file, 'import'),
-    );
-    if (target === undefined || target.startsWith('node:') || isInPackage({ file: target })) return call;
-    return `${load}(${JSON.stringify(`./${posix.relative(dirname(file), target)}`)})`;
+/** Replaces each import that jiti might resolve to another file than tsc does with the relative path of tsc's file. */
+function withResolvedImports(file: string, code: string): string {
+  const folder = posix.dirname(file);
+  return code.replace(IMPORT, (call, load: string, _quote, specifier: string) => {
+    const aliased = specifier.startsWith('.') ? undefined : aliasTarget(specifier, file);
+    const path = specifier.startsWith('.') ? posix.join(folder, specifier) : aliased;
+    const target = path === undefined ? undefined : (typeScriptSourceOf(path) ?? aliased);
+    return target === undefined ? call : `${load}(${JSON.stringify(relativeImport(folder, target))})`;
   });
+}
+
+/** Returns the user's file to which `paths` or `baseUrl` resolves an import. */
+function aliasTarget(specifier: string, file: string): string | undefined {
+  const target = unlessFailed(() =>
+    aliasedPaths(specifier, file).length === 0 ? undefined : resolveModule(specifier, file, 'import'),
+  );
+  return target === undefined || target.startsWith('node:') || isInPackage({ file: target }) ? undefined : target;
+}
+
+function relativeImport(folder: string, target: string): string {
+  const path = posix.relative(folder, target);
+  return path.startsWith('../') ? path : `./${path}`;
 }

@@ -39,6 +39,7 @@ export class ReadRecorder {
   /** The folder of splitbrain's own files, which the build id covers. */
   private own = PACKAGE_ROOT;
   private isBusy = false;
+  private isInstalled = false;
 
   /**
    * @param report is called at once, because the job may never end
@@ -54,7 +55,7 @@ export class ReadRecorder {
     const files = targets.filter((target) => isYaml(target) || isCode(target));
     this.record = undefined;
     if (files.length === 0) return;
-    if (this.records.size === 0) this.install();
+    if (!this.isInstalled) this.install();
     this.cwd = process.cwd();
     this.own = files.some((file) => resolve(file).startsWith(PACKAGE_ROOT))
       ? join(PACKAGE_ROOT, 'dist', sep)
@@ -66,6 +67,12 @@ export class ReadRecorder {
     this.report(Object.fromEntries(this.record));
   }
 
+  /** Forgets all that has been read, because the scenarios will be loaded again. */
+  forget(): void {
+    this.records.clear();
+    this.record = undefined;
+  }
+
   private sharedRecord(files: readonly string[]): Map<string, string> | undefined {
     const names = [...importedFiles(files).keys()].map((file) => portableName(file) ?? '');
     const prefix = `[${JSON.stringify(this.cwd)},`;
@@ -73,6 +80,7 @@ export class ReadRecorder {
   }
 
   private install(): void {
+    this.isInstalled = true;
     // The files that a compiler reads depend on its cache, so they are not recorded.
     toolActivity.subscribe((isBuilding) => void (this.isBusy = isBuilding === true));
     for (const [detail, names] of Object.entries(FUNCTIONS)) {

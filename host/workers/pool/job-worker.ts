@@ -5,6 +5,7 @@ import { ReadRecorder } from '../../input/loading/read-recorder.js';
 import { scenarioWarnings } from '../../input/loading/scenario-warnings.js';
 import { activeLoader } from '../code-cache/active-loader.js';
 import { watchAmbientCalls } from '../ambient/ambient-calls.js';
+import { watchGlobalState } from './global-state.js';
 import { jobContext, runJob, type RunningJob } from './job-runner.js';
 import { FORGET_SCENARIOS, SHARED, type WorkerMessage } from './jobs.js';
 import { listenForLateHandlers } from './late-handlers.js';
@@ -14,7 +15,11 @@ import { serializeError } from './serialize-error.js';
 import { threadId } from './thread-time.js';
 
 // The worker thread runs one job at a time. The main thread monitors it through this shared memory.
-const { progress, permitted } = workerData as { readonly progress: Int32Array; readonly permitted?: readonly string[] };
+const { progress, permitted, isReused } = workerData as {
+  readonly progress: Int32Array;
+  readonly permitted?: readonly string[];
+  readonly isReused: boolean;
+};
 if (permitted !== undefined) permitOnly(permitted);
 const port = parentPort!;
 const post = (message: WorkerMessage): void => port.postMessage(message);
@@ -48,11 +53,13 @@ listenForLateHandlers();
 // The default of 10 can be used up by the engine's frames between two functions of the protocol.
 Error.stackTraceLimit = 40;
 const recorder = new ReadRecorder((reads) => post({ type: 'reads', reads }));
+const hasGlobalStateChanged = isReused ? watchGlobalState() : () => true;
 port.on('message', (job: RunningJob | typeof FORGET_SCENARIOS) => {
   if (job === FORGET_SCENARIOS) {
     // Scenarios are cached for each loader.
     context = { ...context, load: context.load.bind(undefined) };
-    return;
+    recorder.forget();
+    return post({ type: 'result', result: !hasGlobalStateChanged() });
   }
   printed.chars = 0;
   const targets = 'targets' in job ? job.targets : 'target' in job ? [job.target] : [];

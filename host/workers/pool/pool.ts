@@ -1,4 +1,4 @@
-import { setMaxListeners } from 'node:events';
+import { once, setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Worker } from 'node:worker_threads';
@@ -30,6 +30,9 @@ const TERMINATE_MS = 500;
 /** The limits of an `EndingThread`. Without a job, only a stray timer of the user's code can be in a native call. */
 const STUCK_MS = { abandoned: 2_000, idle: 30_000 } as const;
 
+/** A stray timer of the user's code may keep an idle thread from answering. */
+const FORGETTING_MS = 1_000;
+
 type Settle = (value: unknown) => void;
 
 /**
@@ -54,6 +57,7 @@ interface PoolState {
   readonly warn: (text: string) => void;
   readonly observer: JobObserver | undefined;
   readonly permitted: readonly string[] | undefined;
+  readonly onReads: SubmitOptions['onReads'];
 }
 
 /**
@@ -88,8 +92,12 @@ class WatchedWorker {
    * work is lost then, but an `error` event without a listener would end the whole process.
    */
   private start(): Worker {
-    const { permitted } = this.pool;
-    const worker = startThread(new URL(this.file, import.meta.url), { progress: this.shared, permitted });
+    const { permitted, onReads } = this.pool;
+    const worker = startThread(new URL(this.file, import.meta.url), {
+      progress: this.shared,
+      permitted,
+      isReused: onReads !== undefined,
+    });
     const forget = (): void => {
       if (this.worker === worker) this.worker = null;
     };
@@ -125,7 +133,7 @@ class WatchedWorker {
       else if (message.type === 'planned') planned = message;
       else if (message.type === 'printed') pool.log(message.text);
       else if (message.type === 'warning') pool.warn(message.text);
-      else if (message.type === 'reads') onReads?.(message.reads);
+      else if (message.type === 'reads') for (const listener of [onReads, pool.onReads]) listener?.(message.reads);
       else if (message.type === 'result') finish(resolve, message.result);
       else finish(reject, deserializeError(message.error, seed()));
     };
@@ -171,8 +179,16 @@ class WatchedWorker {
     worker.postMessage(job);
   }
 
-  forgetScenarios(): void {
-    this.worker?.postMessage(FORGET_SCENARIOS);
+  /** Ends the thread, unless it answers in time that its globals are unchanged. */
+  async forgetScenarios(): Promise<void> {
+    const { worker } = this;
+    if (worker === null) return;
+    const answer = once(worker, 'message', { signal: AbortSignal.timeout(FORGETTING_MS) });
+    worker.ref();
+    worker.postMessage(FORGET_SCENARIOS);
+    const [message] = (await answer.catch(() => [])) as WorkerMessage[];
+    worker.unref();
+    if (message?.type !== 'result' || message.result !== true) await this.end();
   }
 
   async end(limitMs: number = STUCK_MS.idle): Promise<void> {
@@ -219,6 +235,8 @@ export interface WorkerPoolOptions {
   readonly observer?: JobObserver;
   /** @internal The real paths of the only files that jobs may load as code. */
   readonly permitted?: readonly string[];
+  /** @internal Receives the files that any job reads. Only such a pool keeps its threads in `forgetScenarios`. */
+  readonly onReads?: SubmitOptions['onReads'];
 }
 
 /**
@@ -253,7 +271,7 @@ export class WorkerPool implements Executor {
   private readonly warnings = new Set<string>();
   private inThread: Promise<InThreadRunner> | undefined;
 
-  constructor({ onLog = () => {}, observer, permitted }: WorkerPoolOptions = {}) {
+  constructor({ onLog = () => {}, observer, permitted, onReads }: WorkerPoolOptions = {}) {
     const { warnings } = this;
     const warn = (text: string): void => {
       if (!warnings.has(text)) onLog(`splitbrain: warning: ${text}\n`);
@@ -267,6 +285,7 @@ export class WorkerPool implements Executor {
       warn,
       observer,
       permitted,
+      onReads,
     };
     setMaxListeners(0, this.closing.signal);
   }
@@ -347,14 +366,15 @@ export class WorkerPool implements Executor {
 
   /**
    * Makes later jobs load their scenarios again, in threads that stay warm. Only TypeScript and YAML files are then
-   * evaluated anew, because Node keeps the JavaScript modules that it has imported.
+   * evaluated anew, because Node keeps the JavaScript modules that it has imported. A thread whose globals have
+   * changed is replaced.
    *
    * @internal
    */
-  forgetScenarios(): void {
+  async forgetScenarios(): Promise<void> {
     this.warnings.clear();
     this.inThread = undefined;
-    for (const worker of this.all) worker.forgetScenarios();
+    await Promise.all(this.all.map((worker) => worker.forgetScenarios()));
   }
 
   /**

@@ -1,5 +1,6 @@
 import { ambientWatch } from '../../../base/ambient-watch.js';
 import { testRealms } from '../../../base/node/realm-bridge.js';
+import { toolActivity } from '../../../base/node/tool-activity.js';
 import { isProgramStep } from '../../../engine/programs/step-name.js';
 import { watchAmbientCalls } from '../../workers/ambient/ambient-calls.js';
 import { PROGRAM_KEYS, SHARED } from '../../workers/pool/jobs.js';
@@ -31,10 +32,22 @@ export function watchingAllCode<T>(run: () => T, warn: (text: string) => void): 
 function watched<T>(run: () => T, key: number, warn?: (text: string) => void): T {
   progress[SHARED.handler] = key;
   const options = { services: { progress, keyOf }, realms: testRealms(), ...(warn && { warn }) };
-  const restores = [watchOwnCode(progress, keyOf), watchAmbientCalls(progress, options)];
+  const restores = [watchOwnCode(progress, keyOf), watchAmbientCalls(progress, options), exemptLoading()];
   try {
     return run();
   } finally {
     for (const restore of restores) restore();
   }
+}
+
+/** With `modules=per-node`, the top-level code of a file runs within a node's start. It may use real timers. */
+function exemptLoading(): () => void {
+  let interrupted = 0;
+  const onActivity = (isLoading: unknown): void => {
+    const running = progress[SHARED.handler]!;
+    progress[SHARED.handler] = isLoading === true ? 0 : interrupted;
+    interrupted = running;
+  };
+  toolActivity.subscribe(onActivity);
+  return () => void toolActivity.unsubscribe(onActivity);
 }

@@ -1,12 +1,11 @@
 import { format, types } from 'node:util';
+import { PRINTING } from '../../../base/node/console-methods.js';
 import { clone } from '../../../engine/content/clone.js';
 import { outputReceiver, type OutputReceiver } from '../../../engine/trace/output-receiver.js';
 import { SHARED } from '../pool/jobs.js';
 import { isCheckRunning } from '../pool/own-code-watch.js';
 import type { Interceptor } from './interceptor.js';
 
-/** Node's other methods, such as `table` and `trace`, call one of these. */
-const PRINTING = ['log', 'info', 'debug', 'warn', 'error'] as const;
 /** A step that prints more often is probably stuck in a loop. Its run will have no report, so it prints at once. */
 const CALLS_PER_STEP_MAX = 5_000;
 

@@ -1,3 +1,6 @@
+import { ambientWatch } from '../../../base/ambient-watch.js';
+import { PRINTING } from '../../../base/node/console-methods.js';
+import { testConsole } from '../../../base/node/realm-bridge.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import type { ScenarioRun } from '../../../harness/index.js';
 import { isCode } from '../../input/loading/load.js';
@@ -49,11 +52,17 @@ export function reconciled(
 
 /** Discards what protocol code prints, which the user has already seen once. */
 export function silently<T>(body: () => T): T {
-  const writers = [process.stdout, process.stderr].map((stream) => [stream, Reflect.get(stream, 'write')] as const);
-  for (const [stream] of writers) stream.write = () => true;
+  const writers: [owner: object, key: string][] = [
+    [process.stdout, 'write'],
+    [process.stderr, 'write'],
+  ];
+  // A test runner's console has streams of its own. A watch already keeps its output within each run.
+  if (ambientWatch() === undefined) for (const method of PRINTING) writers.push([testConsole(), method]);
+  const originals = writers.map(([owner, key]): unknown => Reflect.get(owner, key));
+  for (const [owner, key] of writers) Reflect.set(owner, key, () => true);
   try {
     return body();
   } finally {
-    for (const [stream, write] of writers) stream.write = write;
+    for (const [i, [owner, key]] of writers.entries()) Reflect.set(owner, key, originals[i]);
   }
 }

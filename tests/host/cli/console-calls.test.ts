@@ -1,5 +1,10 @@
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, vi } from 'vitest';
 import type { RunReport } from '../../../analysis/report/json/reports.js';
+import type { Scenario } from '../../../harness/index.js';
+import { MODULES_PER_NODE } from '../../../harness/instances/modules-setting.js';
+import { loadScenario } from '../../../host/api/node.js';
+import { expectNoFailure } from '../../../host/api/testing.js';
+import { applySettings } from '../../../host/input/loading/apply-settings.js';
 import { READ_LINE, staleStore } from './stale-store.js';
 import { Workplace } from './workplace.js';
 
@@ -74,5 +79,22 @@ describe('console.log', () => {
     };
     expect(await linesOf(false)).toEqual([]);
     expect(await linesOf(true)).toEqual(['n1 │ stored {', expect.stringMatching(/^c\d │ got null$/)]);
+  });
+});
+
+describe('in a test', () => {
+  const load = async (rule: string, onWrite = ''): Promise<Scenario> =>
+    (await loadScenario(place.path(place.write(`store-${++files}.ts`, staleStore({ rule, onWrite }))))) as Scenario;
+
+  it('passing runs print nothing', async () => {
+    const scenario = await load('const readsLocally = false;', "console.log('stored');");
+    using log = vi.spyOn(console, 'log');
+    await expectNoFailure(scenario, { seeds: 2 });
+    expect(log).not.toHaveBeenCalled();
+  });
+
+  it('top-level code may use a real timer, also if each node loads it', async () => {
+    const scenario = await load('const readsLocally = false; setTimeout(() => {});');
+    await expectNoFailure(await applySettings(scenario, MODULES_PER_NODE), { seeds: 2 });
   });
 });

@@ -6,14 +6,7 @@ export { addedBy, type Added } from './check/added.js';
 export { bugOf } from './check/apply-checks.js';
 export type { Experiments } from './check/check.js';
 export { experimentsOf } from './check/checks.js';
-export {
-  asLimit,
-  coverageOf,
-  notCheckedIn,
-  optional,
-  type CheckCoverage,
-  type CoverageEntry,
-} from './check/coverage.js';
+export { asLimit, notCheckedIn, optional, type CheckCoverage, type CoverageEntry } from './check/coverage.js';
 export { disabledBug, disabledBugOfRun } from './check/disabled-bug.js';
 export { DEADLOCK, exploredProperties } from './check/explored-run.js';
 export { isAboutService, isSafety } from './check/liveness.js';
@@ -32,6 +25,7 @@ export {
   type ScenarioRun,
 } from './check/scenario-run.js';
 export { openToDos } from './check/to-do.js';
+export { coverageOf } from './check/run-coverage.js';
 export { hasExhaustedEvents, whyHistoryUnchecked } from './check/undecided.js';
 export { Watch } from './check/watch.js';
 export { whyNeverInjected } from './check/written-faults.js';

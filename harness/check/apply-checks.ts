@@ -9,7 +9,7 @@ import { finalReadsStalls } from './final-reads-coverage.js';
 import type { Check, CheckResult, FinishedRun } from './check.js';
 import { checksOf, namesOfChecks } from './checks.js';
 import { isAsWritten, provenCoverage, triesCorruptions } from './corruptions.js';
-import { asLimit, coverageOf, type CheckCoverage } from './coverage.js';
+import { asLimit, type CheckCoverage } from './coverage.js';
 import { withEnvironment } from '../swarm/swarm-environment.js';
 import { recoveryStart } from '../liveness/recovery-period.js';
 import { whyNoMajority } from '../liveness/progress.js';
@@ -18,6 +18,7 @@ import { whyUnchecked } from './undecided.js';
 import { NO_BUG, type Scenario } from '../schema/scenario.js';
 import type { OnlineFindings, Watch } from './watch.js';
 import { type JudgedRun, type RunOptions } from './scenario-run.js';
+import { coverageOf } from './run-coverage.js';
 
 type EndedWatch = Pick<Watch, 'events' | 'findings'> & Partial<Pick<Watch, 'hasRecovered'>>;
 

@@ -22,7 +22,7 @@ import {
 } from '../../../harness/search-entry.js';
 import { isSameRun, runOfHang, type HungRun } from './hung-runs.js';
 import type { LastingSymptoms } from './symptom-samples.js';
-import type { LedgerEntry } from './seed-ledger.js';
+import type { LedgerEntry } from './ledger-entry.js';
 import { isSampledForCorruptions } from './seed-index.js';
 
 export interface AttemptOptions extends Pick<

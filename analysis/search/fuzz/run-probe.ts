@@ -16,7 +16,7 @@ import {
 import { horizonOf } from '../strategies/horizon.js';
 import { allowsFamiliesOf } from '../strategies/plan-of.js';
 import { runPlan, type PlanOptions } from './run-plan.js';
-import type { LedgerEntry } from './seed-ledger.js';
+import type { LedgerEntry } from './ledger-entry.js';
 
 type ProbeOptions = Pick<PlanOptions, 'bug' | 'host'>;
 

@@ -57,7 +57,7 @@ export function searchSeed(ledger: SeedLedger, isSample = false): SeedSearch {
   const found = followUp(first, context, judgeWith(false)) ?? first;
   // Only the runs that every campaign makes for this seed are a sample.
   if (options.warnings !== false && options.assignment === undefined) samples.finish();
-  return hasFailed(found) ? found : (failureUnderClaim(context, judgeWith(true)) ?? found);
+  return hasFailed(found) ? found : (failureUnderClaim(ledger, context, judgeWith(true)) ?? found);
 }
 
 /** Returns undefined if the strategy has nothing to try. */
@@ -73,8 +73,7 @@ function searchAsClaimed(strategy: Strategy, context: SearchContext, judge: Plan
   return found;
 }
 
-function failureUnderClaim(context: SearchContext, judge: PlanJudge): SeedSearch | undefined {
-  const { ledger } = context;
+function failureUnderClaim(ledger: SeedLedger, context: SearchContext, judge: PlanJudge): SeedSearch | undefined {
   if (ledger.options.assignment !== undefined) return undefined;
   for (const [strategy, ofAttempt] of claimSearches(context)) {
     // Whether these runs are made depends on the earlier ones, so their plans do not follow from the seed.

@@ -1,5 +1,5 @@
 import { definedFields } from '../../../base/maps.js';
-import type { HostServices, RecordedViolation } from '../../../engine/index.js';
+import type { HostServices } from '../../../engine/index.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import {
   failedWith,
@@ -19,21 +19,10 @@ import { HandlerCoverage } from './missed.js';
 import { canCheckOnline, runPlan, violationOfPlan, type PlanOptions } from './run-plan.js';
 import { runProbe } from './run-probe.js';
 import { ruledOutClaims } from '../strategies/claims/idle-claims.js';
-
-/** A violation in any run of a seed. */
-export interface LedgerEntry extends Attempt {
-  readonly violation: RecordedViolation;
-  /** Makes the same run again. */
-  readonly recurs: () => boolean;
-  /**
-   * The meaning of a violation that recurs, in a seed that otherwise passes. It is a mere warning only if the run had a
-   * fault that the scenario excludes.
-   */
-  readonly ifRecurring: 'failure' | 'question' | 'warning' | 'cleared';
-}
+import type { LedgerEntry, ViolationLog } from './ledger-entry.js';
 
 /** Makes the runs of one seed, and records their violations and questions. A caller that discards a run loses neither. */
-export class SeedLedger {
+export class SeedLedger implements ViolationLog {
   readonly reach: ReachRecord;
   readonly handlers: HandlerCoverage;
   /** True if a history check or a property may stop a run. */
@@ -88,7 +77,6 @@ export class SeedLedger {
     this.entries.push(...entries);
   }
 
-  /** Makes runs that other seeds will share, and returns their entries, for those seeds to record too. */
   entriesOf<Value>(makeRuns: () => Value): { readonly value: Value; readonly entries: readonly LedgerEntry[] } {
     const earlier = this.entries.length;
     const value = makeRuns();

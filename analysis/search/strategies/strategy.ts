@@ -1,7 +1,15 @@
 import type { HostServices, NotChecked } from '../../../engine/index.js';
-import type { Added, Attempt, ReachRecord, RunPlan, Scenario, SwarmPlan } from '../../../harness/search-entry.js';
+import type {
+  Added,
+  Attempt,
+  ReachRecord,
+  RunPlan,
+  Scenario,
+  ScenarioRun,
+  SwarmPlan,
+} from '../../../harness/search-entry.js';
 import type { Proposal, SeedResult } from './proposal.js';
-import type { SeedLedger } from '../fuzz/seed-ledger.js';
+import type { ViolationLog } from '../fuzz/ledger-entry.js';
 
 /**
  * A way to search for a failure. It turns a seed into explicit plans, which `judgeProposals` runs and judges.
@@ -45,11 +53,11 @@ export interface SearchContext {
   /** The seed's reach. A strategy adds the runs that it steers. */
   readonly reach: ReachRecord;
   /** Has the violations of all the seed's runs. */
-  readonly ledger: SeedLedger;
+  readonly ledger: ViolationLog;
   /** For a follow-up, the attempt that passed. */
   readonly passed?: Attempt;
   /** Runs a plan with a fixed seed, and returns the run with its events. */
-  readonly probe: SeedLedger['probe'];
+  readonly probe: (plan: SwarmPlan, hooks?: HostServices) => ScenarioRun;
   /**
    * Declares that the seed's runs are decided step by step. Announcing each step is slow, so the function that does so
    * is returned only when the seed is repeated after it has lost its worker.

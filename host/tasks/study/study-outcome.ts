@@ -1,12 +1,16 @@
 import { configurationText } from '../../../analysis/report/html/configuration-text.js';
-import type { ServiceWarning } from '../../../analysis/report/json/study-report.js';
+import type { ServiceWarning, StudyFailure } from '../../../analysis/report/json/study-report.js';
 import type { RunVerdict } from '../../../harness/index.js';
 import { evidenceOf, merge, NO_EVIDENCE, type Evidence } from '../../../harness/verdict/evidence.js';
 import { describeGap, gapFinding, VIOLATION } from '../../../harness/verdict/finding.js';
 import { CHOSEN_RUNS, outcomeOf } from '../../../harness/verdict/outcome.js';
 import { groupsOf, someOf, type Measured } from './measured.js';
 import { commandOfRun, type Study } from './plan.js';
-import type { StudyResult } from './run-study.js';
+
+interface StudyEnd {
+  readonly experiments: readonly { readonly rows: readonly { readonly holds: boolean }[] }[];
+  readonly failures: readonly StudyFailure[];
+}
 
 interface StudyOutcome {
   readonly verdict: RunVerdict;
@@ -18,7 +22,7 @@ interface StudyOutcome {
 export function studyOutcome(
   study: Study,
   measured: readonly Measured[],
-  { experiments, failures }: Pick<StudyResult, 'experiments' | 'failures'>,
+  { experiments, failures }: StudyEnd,
   isInterrupted: boolean,
 ): StudyOutcome {
   const open = groupsOf(study, measured, 'scenario').flatMap(({ configuration, group }) => {

@@ -1,7 +1,7 @@
 import { getOrInsert } from '../../../../base/maps.js';
 import type { Scenario } from '../../../../harness/search-entry.js';
 import type { SearchContext } from '../strategy.js';
-import type { LedgerEntry } from '../../fuzz/seed-ledger.js';
+import type { LedgerEntry } from '../../fuzz/ledger-entry.js';
 
 /** The part of a search's context that makes profiling runs. */
 export type ProbeContext = Pick<SearchContext, 'scenario' | 'bug' | 'ledger' | 'probe'>;

@@ -8,7 +8,10 @@ function withDelivery(delivery: Delivery): Fields {
   return pipelineThrough('send', { protocol: partitionedLog, nodes: 6, options: { delivery, promise: delivery } });
 }
 
-function withConsumerCrash(delivery: Delivery, when: ({ sent: string } | { delivered: string }) & { nth: number }): Fields {
+function withConsumerCrash(
+  delivery: Delivery,
+  when: ({ sent: string } | { delivered: string }) & { nth: number },
+): Fields {
   return {
     ...withDelivery(delivery),
     faults: [{ do: 'crash', target: 'subject', when, for: '500ms' }],

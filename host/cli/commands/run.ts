@@ -286,8 +286,7 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   const measured = outcomes.flatMap(({ code }) => code ?? []);
   const failures = outcomes.filter(({ verdict }) => verdict === 'violation');
   const undecided = outcomes.filter(({ verdict }) => verdict === 'undecided').length;
-  const repro = failures[0]?.repro ?? outcomes.find(({ warnings }) => warnings)?.warnings![0]!.repro;
-  if (repro) await rememberRun(repro);
+  await rememberFirst(failures, outcomes);
   const evidence = outcomes.map(evidenceOfSeed).reduce(merge);
   const totals = concludedTotals(evidence.checks);
   const idle = notCheckedIn(totals.filter(({ runs }) => runs === 0));
@@ -322,6 +321,12 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   };
   terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : seedsScreen(report, flags, context));
   return isInterrupted ? EXIT.interrupted : EXIT[report.verdict];
+}
+
+/** Makes the first failure, or else the first warning, the latest failure. */
+async function rememberFirst(failures: readonly SeedOutcome[], outcomes: readonly SeedOutcome[]): Promise<void> {
+  const repro = failures[0]?.repro ?? outcomes.find(({ warnings }) => warnings)?.warnings![0]!.repro;
+  if (repro) await rememberRun(repro);
 }
 
 function publicOutcome(outcome: SeedOutcome): SeedsReport['outcomes'][number] {

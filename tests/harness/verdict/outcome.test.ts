@@ -5,7 +5,6 @@ import { evidenceOf, merge, NO_EVIDENCE, type Evidence } from '../../../harness/
 import { describeGap, GAP_CODES, gapFinding, VIOLATION } from '../../../harness/verdict/finding.js';
 import { askedOfCampaign, CHOSEN_RUNS, ONE_RUN, outcomeOf, PLAIN_SEEDS } from '../../../harness/verdict/outcome.js';
 
-const SETTINGS = { seed: 1, numRuns: 300 };
 const asked = fc.constantFrom(ONE_RUN, PLAIN_SEEDS, CHOSEN_RUNS, askedOfCampaign(19), askedOfCampaign(20));
 const rarely = <Value>(value: fc.Arbitrary<Value>) =>
   fc.oneof({ weight: 1, arbitrary: value }, { weight: 9, arbitrary: fc.constant(false as const) });
@@ -46,7 +45,7 @@ describe('the outcome of merged evidence', () => {
       expect(answerOf(merge(a, merge(b, c)), question)).toEqual(answer);
       expect(answerOf([c, NO_EVIDENCE, a, b].reduce(merge), question)).toEqual(answer);
     });
-    await fc.assert(law, SETTINGS);
+    await fc.assert(law, { seed: 1, numRuns: 300 });
   });
 
   it('does not depend on the wording of any reason', async () => {
@@ -60,14 +59,14 @@ describe('the outcome of merged evidence', () => {
     const law = fc.property(evidenceOfOneRun, evidenceOfOneRun, asked, (a, b, question) => {
       expect(answerOf(merge(reworded(a), reworded(b)), question)).toEqual(answerOf(merge(a, b), question));
     });
-    await fc.assert(law, SETTINGS);
+    await fc.assert(law, { seed: 1, numRuns: 300 });
   });
 
   it('is ✗ after one violation, whatever the other runs show', async () => {
     const law = fc.property(evidenceOfOneRun, asked, (other, question) => {
       expect(outcomeOf(merge(other, evidenceOf(VIOLATION)), question)).toEqual({ verdict: 'violation' });
     });
-    await fc.assert(law, SETTINGS);
+    await fc.assert(law, { seed: 1, numRuns: 300 });
   });
 
   it('needs a written fault in only one run', () => {

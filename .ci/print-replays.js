@@ -9,8 +9,8 @@ async function digestOf(file) {
   const stdout = { write: (text) => void (json += text) };
   const terminal = terminalOf({ stdout, stderr: process.stderr, env: process.env });
   const status = await execute(['replay', file, '--json'], { terminal, pool, signal: new AbortController().signal });
-  // A golden trace may contain a violation, so exit status 1 is acceptable.
-  return status > 1 ? `exit status ${status}` : JSON.parse(json).digest;
+  // A golden trace may contain a violation (1), or end before its last fault (3).
+  return [0, 1, 3].includes(status) ? JSON.parse(json).digest : `exit status ${status}`;
 }
 
 const digests = [];

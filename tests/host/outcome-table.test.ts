@@ -269,7 +269,7 @@ describe('a file of release 2.0, whose gaps have no codes,', () => {
 
   it.each([
     ['idle-fault.jsonl', 'undecided'],
-    ['trace.jsonl', 'ok'],
+    ['injected-fault.jsonl', 'ok'],
   ])('keeps the sign of %s on the page', (name, verdict) => {
     expect(shownVerdict(readShownTrace(sample(name).split('\n')).footer)).toBe(verdict);
   });

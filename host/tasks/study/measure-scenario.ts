@@ -29,6 +29,7 @@ import { TrafficMeter } from './traffic/traffic-meter.js';
 import { keepingViolation } from '../../../harness/verdict/decide.js';
 import { evidenceOfRun } from '../../../harness/verdict/run-evidence.js';
 import { CHOSEN_RUNS, missedObligation } from '../../../harness/verdict/outcome.js';
+import { hasExhaustedEvents } from '../../../harness/check/undecided.js';
 
 export interface MeasureOptions {
   readonly seed: string;
@@ -105,6 +106,7 @@ function measureOnce(scenario: Scenario, options: MeasureOptions, host: HostServ
     ...(run.violations[0] && { violated: run.violations[0].property }),
     ...(isUnexpected(run, context) && { isUnexpected: true as const }),
     ...(context === undefined && obligationsOf(run)),
+    ...(isOpen(run, context) && { isOpen: true as const }),
     ...warningsOf(run),
     digest: run.result.digest,
     values: { ...measure(totals, hasHistory ? timeline : null), ...measureParts(run, simulatedPeriod, host) },
@@ -138,6 +140,11 @@ function obligationsOf(run: ScenarioRun): Pick<Measurements, 'obligations' | 'ha
   const obligations = evidenceOfRun(run).checks.filter((total) => missedObligation(total, CHOSEN_RUNS) !== undefined);
   const hasQuestion = run.verdict === 'ok' && run.warnings.some(({ isQuestion }) => isQuestion);
   return { ...(obligations.length > 0 && { obligations }), ...(hasQuestion && { hasQuestion }) };
+}
+
+/** The checks of a placement are ours, so they may lack input, as they do if the study has only writes. */
+function isOpen({ verdict, result }: ScenarioRun, context: RunContext | undefined): boolean {
+  return verdict === 'undecided' && (context === undefined || hasExhaustedEvents(result));
 }
 
 /** Keeps the first warning of each kind. */

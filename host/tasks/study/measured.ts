@@ -22,6 +22,8 @@ export interface Measurements {
   readonly isUnexpected?: true;
   /** The written faults and the like, with `runs` 1 for each that took place. Absent if there are none. */
   readonly obligations?: readonly CheckTotal[];
+  /** Set if the run is undecided in a way that concerns the study. */
+  readonly isOpen?: true;
   /** Set if the scenario must say whether a warning of the run is acceptable. */
   readonly hasQuestion?: true;
   /** The first warning of each kind. Absent if there is none. */

@@ -28,7 +28,7 @@ export function studyOutcome(
   const open = groupsOf(study, measured, 'scenario').flatMap(({ configuration, group }) => {
     const evidence = group.map(evidenceOfMeasured).reduce(merge, NO_EVIDENCE);
     const { gap } = outcomeOf(evidence, CHOSEN_RUNS);
-    const run = group.find(({ verdict }) => verdict === 'undecided') ?? group[0];
+    const run = group.find(({ isOpen }) => isOpen) ?? group[0];
     return gap === undefined ? [] : { gap, run: run!, name: configurationText(configuration) };
   });
   const evidence = evidenceOf(
@@ -51,7 +51,7 @@ export function studyOutcome(
   return { verdict: outcomeOf(evidence, CHOSEN_RUNS).verdict, undecided };
 }
 
-function evidenceOfMeasured({ verdict, obligations = [], hasQuestion }: Measured): Evidence {
+function evidenceOfMeasured({ isOpen = false, obligations = [], hasQuestion }: Measured): Evidence {
   const found = evidenceOf(hasQuestion === true && gapFinding('question'));
-  return { ...found, runs: 1, undecidedRuns: Number(verdict === 'undecided'), checks: obligations };
+  return { ...found, runs: 1, undecidedRuns: Number(isOpen), checks: obligations };
 }

@@ -71,6 +71,7 @@ const RESULTS: Readonly<Record<RemoteJob['kind'], z.ZodType>> = {
     period: z.object({ from: number, to: number }).optional(),
     operations: count.optional(),
     obligations: failureShape.shape.checks,
+    isOpen: z.literal(true).optional(),
     hasQuestion: z.literal(true).optional(),
     warnings: z.array(z.object({ kind: z.enum(WARNING_KINDS), message: text })).optional(),
     unanswered: z.object({ all: number, overdue: number }).optional(),

@@ -30,7 +30,7 @@ export { hasExhaustedEvents, whyHistoryUnchecked } from './check/undecided.js';
 export { Watch } from './check/watch.js';
 export { whyNeverInjected } from './check/written-faults.js';
 
-export { mayStoreData, wipeableNodesOf, type AssumptionName } from './description/assumptions.js';
+export { wipeableNodesOf, type AssumptionName } from './description/assumptions.js';
 export { claimsOf, type Claim } from './description/claims.js';
 export { beforeFinalReads, finalReadsOf } from './description/final-reads.js';
 export { leaderOf } from './description/leader.js';

@@ -99,8 +99,6 @@ export class Driver {
       return withOutputTo(kernel.trace === null ? undefined : print, body);
     } catch (error) {
       if (!(error instanceof ProtocolFault)) throw error;
-      // The error may have interrupted a step after its handler had returned.
-      this.system.steps.handlers.ended();
       const { recorder } = kernel;
       recorder.recordThrown(error, NONE, recorder.events);
       return this.loop.end('violation');

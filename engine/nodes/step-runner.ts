@@ -71,12 +71,14 @@ export class StepRunner {
    * @param name the handler's name, encoded as for `HandlerLog.began`
    */
   run(node: number, event: number, handler: AnyHandler, first: unknown, second: unknown, name: number): void {
-    if (!this.kernel.drafts) return this.takeStep(node, event, handler, first, second, name);
-    extendStructuredClone();
+    const { drafts } = this.kernel;
+    if (drafts) extendStructuredClone();
     try {
       this.takeStep(node, event, handler, first, second, name);
     } finally {
-      restoreStructuredClone();
+      if (drafts) restoreStructuredClone();
+      // The invariants can hang too, so they count as part of the step. An observer may end the run by throwing.
+      this.handlers.ended();
     }
   }
 
@@ -108,8 +110,6 @@ export class StepRunner {
     kernel.current = 0;
     // This call is outside the `try`, because an error in a hook is an engine bug and not a violation by the protocol.
     this.hooks.afterStep(node, event);
-    // Mark the handler as finished only now, because the invariants can hang too.
-    handlers.ended();
   }
 
   private intercepted(handler: AnyHandler, node: number, event: number, name: number): AnyHandler {

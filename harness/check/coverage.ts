@@ -1,6 +1,5 @@
 import type { NotChecked } from '../../engine/index.js';
-import { replicasOf } from '../schema/failover-problems.js';
-import { nodesOf, type Scenario } from '../schema/scenario.js';
+import type { Scenario } from '../schema/scenario.js';
 import type { CoverageCode } from '../../engine/trace/coverage-codes.js';
 
 /** One check of a run: an invariant, a consistency level, a property, or progress. */
@@ -41,14 +40,6 @@ export interface RemovalResult {
  */
 export function levelCoverage(scenario: Scenario, coverage: readonly CheckCoverage[]): CheckCoverage | undefined {
   return scenario.check === undefined ? undefined : coverage[scenario.protocol.invariants?.length ?? 0];
-}
-
-/** Returns an entry if the scenario has standbys. The check is the warning `lost-commit`. */
-export function failoverCoverage(scenario: Scenario, hasPromoted: boolean): CheckCoverage[] {
-  if (replicasOf(scenario.protocol, nodesOf(scenario)).length === 0) return [];
-  const { kinds = [], families = [] } = scenario.swarm ?? {};
-  const advice = [...kinds, ...families].includes('failover') ? '' : '; fuzz with swarm: { kinds: [failover] }';
-  return [optional('failovers', hasPromoted ? null : `no standby was promoted${advice}`)];
 }
 
 /** Returns the checks that were not performed, in the form that reports use. */

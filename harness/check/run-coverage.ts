@@ -1,7 +1,8 @@
 import { beforeFinalReads } from '../description/final-reads.js';
 import { whyCold } from '../load/goodput.js';
-import type { Scenario } from '../schema/scenario.js';
-import { asLimit, failoverCoverage, required, type CheckCoverage } from './coverage.js';
+import { replicasOf } from '../schema/failover-problems.js';
+import { nodesOf, type Scenario } from '../schema/scenario.js';
+import { asLimit, optional, required, type CheckCoverage } from './coverage.js';
 import { finalReadsCoverage } from './final-reads-coverage.js';
 import { membershipCoverage } from './membership-coverage.js';
 import { requestCoverage } from './request-coverage.js';
@@ -40,6 +41,14 @@ export function coverageOf(
     ...(results.result.reportedNotChecked ?? []).map(asLimit),
     ...runLimits(scenario, results).map(asLimit),
   ]);
+}
+
+/** Returns an entry if the scenario has standbys. The check is the warning `lost-commit`. */
+export function failoverCoverage(scenario: Scenario, hasPromoted: boolean): CheckCoverage[] {
+  if (replicasOf(scenario.protocol, nodesOf(scenario)).length === 0) return [];
+  const { kinds = [], families = [] } = scenario.swarm ?? {};
+  const advice = [...kinds, ...families].includes('failover') ? '' : '; fuzz with swarm: { kinds: [failover] }';
+  return [optional('failovers', hasPromoted ? null : `no standby was promoted${advice}`)];
 }
 
 /** Two properties without a `name` may both be called `eventually`; the second becomes `eventually #2`. */

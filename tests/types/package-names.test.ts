@@ -4,7 +4,9 @@ import { describe, expect, it } from 'vitest';
 import packageJson from '../../package.json' with { type: 'json' };
 
 const pathOf = (entry, kind) =>
-  fileURLToPath(new URL(`../../${packageJson.exports[`./${entry}`][kind]}`, import.meta.url));
+  fileURLToPath(
+    new URL(`../../${packageJson.exports[entry === 'engine' ? '.' : `./${entry}`][kind]}`, import.meta.url),
+  );
 
 const ENTRIES = ['engine', 'checkers', 'scenarios', 'fuzz'];
 const program = ts.createProgram(

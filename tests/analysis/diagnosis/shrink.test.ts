@@ -117,7 +117,7 @@ it('starts by switching to a seed that fails earlier', async () => {
   const [scenario, found, { repro }] = await shrunk(
     'raft/stormy-snapshots',
     'trusts-log-behind-snapshot',
-    '4',
+    '239',
     100,
     UNIFORM,
   );

@@ -120,12 +120,6 @@ describe('a claim that cannot take effect', () => {
     ],
     [{ wipes: true, strategies: 'as-written' }, {}, 'swarm.wipes: true', 'the strategy as-written adds no fault'],
     [{ upgrade: UPGRADE, faultsMax: 1 }, {}, 'swarm.upgrade.rollback: "always"', 'an upgrade and its rollback'],
-    [
-      { tolerates: { slowSyncs: true } },
-      { protocol: store, clients: undefined, progress: undefined },
-      'swarm.tolerates.slowSyncs: true',
-      'no node has durable state',
-    ],
     [{ kinds: ['reset'] }, {}, 'reset in swarm.kinds', 'it needs network.transport: connection'],
     [{ endings: ['deaf'] }, { nodes: 2 }, 'deaf in swarm.endings', 'it needs three nodes'],
     [{ endings: ['crash'], permanent: false }, {}, 'crash in swarm.endings', 'no node may stay down'],

@@ -71,7 +71,7 @@ describe('runs', () => {
         return !fails(runRepro(store, candidate, { evidence: false, warnings: true }), candidate);
       };
       const { failed, counterexample } = await checkProperty(fc.property(runs(store), holds), {
-        seed: 12,
+        seed: 18,
         numRuns: 50,
       });
       expect(failed).toBe(true);

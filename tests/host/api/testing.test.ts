@@ -14,7 +14,7 @@ const folder = mkdtempSync(join(tmpdir(), 'splitbrain-testing-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const bug = 'writes-without-query';
-const seeds = ['16'];
+const seeds = ['24'];
 
 /** Runs a test that is expected to fail, and returns its error. */
 async function failureOf(options: SeedOptions, scenario = store): Promise<Error> {

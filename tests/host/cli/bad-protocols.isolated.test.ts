@@ -135,13 +135,13 @@ describe('misbehaving protocols', () => {
       { onMessage: 'if (message.value.n < 3) node.send(from, { type: "Ping", value: Object.create({ n: 9 }) });' },
       /recorded mode diverge at event \d+: .*n\d's message must be plain data, but contains an object with a custom prototype at value/,
     ],
-    [
-      'a message modified after delivery',
-      { onMessage: 'message.value.n++; node.durable.seen += message.value.n;' },
-      /diverge at event \d+|read only/,
-    ],
   ])('are caught by verify: %s', async (_, change, message) => {
     expect(await outcome(change, ['verify', '--seeds', '1'])).toEqual([1, expect.stringMatching(message)]);
+  });
+
+  it('do not include a handler that modifies its message', async () => {
+    const onMessage = 'message.value.n++; node.durable.seen += message.value.n;';
+    expect(await outcome({ onMessage }, ['verify', '--seeds', '1'])).toEqual([0, expect.stringContaining('identical')]);
   });
 
   it('with a cycle in their state get the same error with --html', async () => {

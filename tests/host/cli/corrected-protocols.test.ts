@@ -17,7 +17,7 @@ describe('a file that release 1.3.0 wrote before its protocol was corrected', ()
   it.each([
     { name: 'silent-fallback', status: 3, says: 'recorded under earlier rules' },
     { name: 'unconfirmed-answer', status: 3, says: 'recorded under earlier rules' },
-    { name: 'presumed-commit', status: 0, says: 'identical to the recorded run' },
+    { name: 'presumed-commit', status: 3, says: 'all events match but the' },
   ])('the trace $name says $says', async ({ name, status, says }) => {
     const trace = place.write('run.jsonl', gunzipSync(stored(`${name}.jsonl.gz`)).toString());
     expect(await place.run(['replay', trace])).toMatchObject({ status, stdout: expect.stringContaining(says) });

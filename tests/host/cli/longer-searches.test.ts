@@ -42,7 +42,7 @@ it.each([
   expect(readFileSync(place.path(kept)).equals(saved)).toBe(true);
 });
 
-it('a campaign of edited code is replaced, because nothing can resume it', async () => {
+it('a longer campaign of edited code is kept aside, because the edit may be undone', async () => {
   const place = new Workplace();
   onTestFinished(() => place.remove());
   for (const runs of ['4', '2']) {
@@ -51,5 +51,6 @@ it('a campaign of edited code is replaced, because nothing can resume it', async
   }
   expect(readdirSync(place.path('.splitbrain')).filter((name) => name.endsWith('.campaign'))).toEqual([
     'a-yaml.campaign',
+    'a-yaml.earlier.campaign',
   ]);
 });

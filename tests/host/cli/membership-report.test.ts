@@ -16,8 +16,8 @@ it("the manual's example counts the changes that took effect", async () => {
 });
 
 it('the key steps show the requests, and the voters of each node', async () => {
-  const { stdout, status } = await place.run(['fuzz', file, '--bug', 'changes-before-own-commit']);
-  expect(stdout).toContain('violation: Quorum Overlap');
+  const { stdout, status, stderr } = await place.run(['fuzz', file, '--bug', 'changes-before-own-commit']);
+  expect(stdout, stderr).toContain('violation: Quorum Overlap');
   expect(stdout).toMatch(/ask n\d to remove n\d \(removeServer\)/);
   expect(stdout).toMatch(/c1 → n\d +removeServer/);
   expect(stdout).toMatch(/in the end, n\d.* the voters \{/);

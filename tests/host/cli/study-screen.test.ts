@@ -35,7 +35,7 @@ function screenOf(all: readonly Estimates[], warnings: readonly StudyWarning[] =
     period: { from: 237_046, to: 5e6 },
   }));
   const metrics = METRICS.filter(({ name }) => name in all[0]!);
-  const rest = { experiments: [], failures: [], resumed: 0, files: ['x/table.csv'], interrupted: false };
+  const rest = { verdict: 'ok', experiments: [], failures: [], resumed: 0, files: ['x/table.csv'], interrupted: false };
   const result = { name: 'x', seeds: 20, metrics, scenarios, warnings, ...rest } as unknown as StudyResult;
   return studyScreen(result, silentTerminal(120), isFull);
 }

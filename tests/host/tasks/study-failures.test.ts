@@ -52,7 +52,8 @@ it('keeps the other runs while a scenario that cannot be loaded is corrected', a
   expect(json).toMatchObject({ resumed: 2, failures: [{ cause: 'input', seed: 1 }, { seed: 2 }] });
 
   place.write('mine.yaml', read('mine.yaml').replace('three', '3'));
-  expect(await study()).toMatchObject({ status: 0, stdout: expect.stringContaining('2 runs reused') as string });
+  // Runs of 100 ms are too short for the checks of abd/happy-path.
+  expect(await study()).toMatchObject({ status: 3, stdout: expect.stringContaining('2 runs reused') as string });
   place.write('mine.yaml', read('mine.yaml').replace('3', '5'));
   expect((await study()).stderr).toContain('contains runs from a different version');
 });

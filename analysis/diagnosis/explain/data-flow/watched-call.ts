@@ -81,10 +81,11 @@ const LOCATED_READS_MAX = 5;
  * so the recorded state gives the recorded result, and an edited state shows what would have happened instead.
  */
 export function watchCall(call: Call, facts: RunFacts, withStacks = false, focus: Focus = {}): Execution {
-  return execute({ ...call, args: [ownCopy(call.args[0]), ownCopy(call.args[1])] }, facts, withStacks, focus);
+  return watchOwnCall({ ...call, args: [ownCopy(call.args[0]), ownCopy(call.args[1])] }, facts, withStacks, focus);
 }
 
-function execute(call: Call, facts: RunFacts, withStacks: boolean, focus: Focus): Execution {
+/** Like `watchCall`, for arguments that the handler may modify. */
+export function watchOwnCall(call: Call, facts: RunFacts, withStacks = false, focus: Focus = {}): Execution {
   // Report to the watchdog, which is the only protection against a loop that never touches the node.
   const progress = facts.host?.progress;
   if (progress !== undefined) progress[0]!++;
@@ -104,7 +105,7 @@ export function unreadFieldsOf(call: Call, facts: RunFacts): string[] {
       return Reflect.get(target, key) as unknown;
     },
   });
-  const { before, state } = execute({ ...call, args: [watched, sender] }, facts, false, {});
+  const { before, state } = watchOwnCall({ ...call, args: [watched, sender] }, facts);
   fingerprint(changesBetween(before, state));
   return [...unread];
 }

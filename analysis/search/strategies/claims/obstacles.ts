@@ -8,7 +8,6 @@ import {
   descriptionOf,
   experimentsOf,
   FEW_NODES,
-  mayStoreData,
   nodesOf,
   wipeableNodesOf,
   type AssumptionName,
@@ -32,8 +31,9 @@ const OF_ASSUMPTIONS: Readonly<Record<AssumptionName, Obstacle>> = {
   lostWrites: (scenario) => whyNoLoss(scenario, 'disk'),
   tornWrites: (scenario) => whyNoLoss(scenario, 'torn'),
   reorderedWrites: (scenario) => whyNoLoss(scenario, 'reordered'),
-  slowSyncs: whyNoData,
-  failedSyncs: whyNoData,
+  // A lack of durable state may be the very bug, so only the runs can show that these claims have nothing to act on.
+  slowSyncs: () => undefined,
+  failedSyncs: () => undefined,
   // The schema already requires programs.
   splitWrites: () => undefined,
   wipedDisks: (scenario) =>
@@ -69,17 +69,11 @@ function whyNotAllowed(scenario: Scenario, family: FaultFamily): string | undefi
   return `it needs ${family} in swarm.families`;
 }
 
-function whyNoData(scenario: Scenario): string | undefined {
-  return mayStoreData(scenario) ? undefined : 'no node has durable state';
-}
-
 /** With the scenario's own `disk`, only `tolerates` adds anything, and no fault model is asked. */
 function whyNoLoss(scenario: Scenario, effect: 'disk' | 'torn' | 'reordered'): string | undefined {
   const isAllowed = scenario.disk !== undefined || descriptionOf(scenario).faults[effect];
   return (
-    whyNotAllowed(scenario, 'crash') ??
-    whyNoData(scenario) ??
-    (isAllowed ? undefined : 'the fault model of a part does not tolerate that')
+    whyNotAllowed(scenario, 'crash') ?? (isAllowed ? undefined : 'the fault model of a part does not tolerate that')
   );
 }
 
@@ -106,7 +100,7 @@ function whyNotDrawn(scenario: Scenario, name: FaultKindName): string | undefine
   const { family, needsConnections = false } = kindOf({ do: name });
   if (!familiesOfParts(scenario).includes(family)) return `the fault model of each part excludes ${family} faults`;
   if (needsConnections && !fieldContextOf(scenario).hasConnections) return 'it needs network.transport: connection';
-  return name === 'fsync' ? whyNoData(scenario) : undefined;
+  return undefined;
 }
 
 function whyNoEnding(scenario: Scenario, ending: EndingName): string | undefined {

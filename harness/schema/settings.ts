@@ -93,7 +93,7 @@ function appliedWithLists(scenario: Scenario, settings: Settings): Scenario {
     if (!(error instanceof ScenarioError)) throw error;
     for (const { path, needsList } of error.problems) {
       const key = path.join('.');
-      const text = settings[key];
+      const text = Object.hasOwn(settings, key) ? settings[key] : undefined;
       // `nodes=three` is a mistake, and not the name of the only node.
       if (text === undefined || text.startsWith('[') || (path.at(-1) === 'nodes' && needsList !== true)) continue;
       try {

@@ -3,6 +3,7 @@ import { quoted } from '../../../analysis/diagnosis/repro/typescript-text.js';
 import { flowed, wrapped } from '../../../analysis/report/text/layout.js';
 import { shrunkText } from '../../../analysis/report/text/fuzz-screen.js';
 import { shown } from '../../input/files/files.js';
+import { checkOptions, rule, rules } from '../../tasks/check-options.js';
 import { seedsFrom } from '../../tasks/campaign/seeds.js';
 import type { Terminal } from '../../../analysis/report/text/terminal.js';
 import { UsageError } from '../../../engine/index.js';
@@ -46,6 +47,14 @@ export interface SeedOptions {
 }
 
 const SEEDS = 100;
+const RULES = {
+  seeds: rule('a number or a list of seeds', (value) => Number.isInteger(value) || Array.isArray(value)),
+  first: (value: unknown) => rules.seed(String(value)),
+  bug: rules.string,
+  seedsFile: rules.string,
+  keepSeeds: rules.boolean,
+  page: rules.string,
+};
 
 /**
  * Runs seeds until one fails.
@@ -54,6 +63,7 @@ const SEEDS = 100;
  * @throws ScenarioFailure
  */
 export async function testSeeds(scenario: Scenario, options: SeedOptions, call: string): Promise<void> {
+  checkOptions(options, RULES);
   const { bug, seedsFile, keepSeeds = !isCi(), page } = options;
   const file = seedsFile === undefined ? null : new SeedsFile(seedsFile);
   const runs = runsOf(scenario, options, file);

@@ -79,6 +79,7 @@ describe('expectNoFailure', () => {
 
   it.each<[string, SeedOptions]>([
     ['no seeds', { seeds: 0 }],
+    ['an unknown option', { seeds: 1, runs: 1000 } as SeedOptions],
     ['an unknown bug', { seeds: 1, bug: 'sleeps' }],
     ['a folder as the seeds file', { seeds: 1, seedsFile: folder }],
   ])('rejects %s', async (_, options) => {

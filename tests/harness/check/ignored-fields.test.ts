@@ -15,7 +15,7 @@ const scenarioWith = (fields) =>
   defineScenario({ name: 'a', summary: 'A.', protocol, nodes: 2, until: '1s', clients, ...fields });
 const headlineOf = (scenario) => runScenario(scenario, { seed: '1' }).whyUndecided ?? undefined;
 const RESTART = { do: 'restart', target: 'n1', at: '100ms', for: '300ms' };
-const LOSING_CRASH = { do: 'crash', target: 'n1', at: 0, unsynced: 'lost' };
+const LOSING_CRASH = { do: 'crash', target: 'n2', at: 0, unsynced: 'lost' };
 
 it.each([
   [{ faults: [{ do: 'pause', target: 'n2', at: 0, for: '1ms' }, RESTART] }, '"for" of fault 2 (restart)'],

@@ -13,8 +13,9 @@ afterAll(() => place.remove());
 
 const PATIENCE_MS = 300_000;
 const ENTRIES = ['checkers', 'engine', 'node', 'runtime', 'scenarios', 'testing'];
-const IMPORTS = ENTRIES.map((name) => `import * as ${name} from 'splitbrain/${name}';`).join('');
-const REQUIRES = ENTRIES.map((name) => `const ${name} = require('splitbrain/${name}');`).join('');
+const specifierOf = (name) => (name === 'engine' ? 'splitbrain' : `splitbrain/${name}`);
+const IMPORTS = ENTRIES.map((name) => `import * as ${name} from '${specifierOf(name)}';`).join('');
+const REQUIRES = ENTRIES.map((name) => `const ${name} = require('${specifierOf(name)}');`).join('');
 const CONTEXT = `{ test, expect, mocks, ${ENTRIES.join()} }`;
 const CASES = `cases(${CONTEXT});`;
 const ES_CASES = `import ownRealm from './own-realm-cases.cjs'; ownRealm(${CONTEXT}); ${CASES}`;

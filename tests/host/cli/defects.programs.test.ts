@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { withSettings } from '../../../harness/index.js';
+import { FEW_UNDECIDED } from '../../../harness/verdict/outcome.js';
 import { loadScenario } from '../../../host/api/node.js';
 import { expectNoFailure } from '../../../host/api/testing.js';
 import { Workplace } from './workplace.js';
@@ -34,7 +35,6 @@ function writeHandlers(name: string, handlers: string, fields = ''): string {
     `${name}.js`,
     `import { defineProtocol } from 'splitbrain';
 import { defineScenario } from 'splitbrain/scenarios';
-import { FEW_UNDECIDED } from '../../../harness/verdict/outcome.js';
 const invariants = [{ name: 'Natural', says: 'No count is negative.', memory: () => null,
   afterStep: (_, { durable }) => (durable.count < 0 ? 'a count is negative' : null) }];
 const protocol = defineProtocol({ name: '${name}', options: { bug: false }, durable: () => ({ count: 0 }), invariants, ${handlers} });

@@ -395,7 +395,7 @@ describe('requests that change nothing', () => {
     ['but memory that a reply shows', server('memory = 1;', 'return memory'), {}],
   ])('pass %s', async (_, code, check) => {
     const scenario = service(code, check);
-    expect(await campaignOf(scenario)).toBeNull();
+    expect(await campaignOf(scenario)).toBeUndefined();
     expect(await inMacrotask(() => runScenario(scenario, { seed: '1' }).verdict)).toBe('ok');
   });
 });

@@ -51,7 +51,7 @@ export function studyOutcome(
   return { verdict: outcomeOf(evidence, CHOSEN_RUNS).verdict, undecided };
 }
 
-function evidenceOfMeasured({ isOpen = false, obligations = [], hasQuestion }: Measured): Evidence {
+function evidenceOfMeasured({ isOpen, obligations = [], hasQuestion }: Measured): Evidence {
   const found = evidenceOf(hasQuestion === true && gapFinding('question'));
-  return { ...found, runs: 1, undecidedRuns: Number(isOpen), checks: obligations };
+  return { ...found, runs: 1, undecidedRuns: isOpen === true ? 1 : 0, checks: obligations };
 }

@@ -42,11 +42,14 @@ export class Configurations {
   private effective = { configuration: UNKNOWN, adoptedAt: 0 };
   /** False while the nodes may still be assembling their first configuration. */
   private isFounded = false;
+  /** True if every node declares its roles, and none of them leads. No election then ends the founding. */
+  private readonly isLeaderless: boolean;
   private step: EventId = 0;
 
   constructor(private readonly kernel: Kernel) {
     const { nodes, recorder } = kernel;
     this.declared = nodes.ids.map(() => ({ configuration: UNKNOWN, adoptedAt: 0, index: -Infinity, leads: false }));
+    this.isLeaderless = nodes.runtimes.every(({ protocol }) => protocol.roles?.some(isLeading) === false);
     this.rules = new ConfigurationRules(
       ({ node, incarnation }) => this.isUp(node) && nodes.incarnation[nodes.index(node)] === incarnation,
       (rule, message, node) => void recorder.recordViolation(rule, message, nodes.index(node), this.step),
@@ -143,11 +146,11 @@ export class Configurations {
   private noteRole(node: Endpoint): void {
     const declared = this.declared[node]!;
     const role = this.kernel.nodes.role(node);
-    const leads = role !== undefined && LEADING_ROLES.includes(role.name.toLowerCase());
+    const leads = role !== undefined && isLeading(role.name);
     if (leads && !declared.leads) this.kernel.mark(node, this.step, MEMBERSHIP_MARKS.leads, undefined);
     declared.leads = leads;
-    this.isFounded ||=
-      this.effective.configuration !== UNKNOWN && (leads || role === undefined || role.name === UNKNOWN_ROLE);
+    const needsNoLeader = this.isLeaderless || role === undefined || role.name === UNKNOWN_ROLE;
+    this.isFounded ||= this.effective.configuration !== UNKNOWN && (leads || needsNoLeader);
   }
 
   private noteEffect(node: Endpoint): void {
@@ -171,4 +174,8 @@ export class Configurations {
     const { nodes } = this.kernel;
     return nodes.isUp(nodes.index(name));
   }
+}
+
+function isLeading(role: string): boolean {
+  return LEADING_ROLES.includes(role.toLowerCase());
 }

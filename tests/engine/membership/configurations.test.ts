@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { changingRaft } from '../../../bench/first-drafts/changing-raft/protocol.js';
+import { movingPaxos } from '../../../bench/first-drafts/moving-paxos/protocol.js';
 import { seconds } from '../../../engine/index.js';
 import { runScenario } from '../../../harness/index.js';
 import { isExempt } from '../../../harness/liveness/exemptions.js';
@@ -32,6 +33,13 @@ describe('the fault reconfigure', () => {
 
   it('counts a joint change once', () => {
     expect(changesOf(run(builtInRaft({ faults: [MOVE] })))).toEqual(['n4 n5']);
+  });
+
+  it('counts a change in a protocol whose roles include no leader', () => {
+    const membership = { setVoters: { request: 'changeMembers', args: { voters: '$voters' } } };
+    const leaderless = (faults) => run(changing({ protocol: movingPaxos, membership, faults }));
+    expect(changesOf(leaderless([MOVE]))).toEqual(['n4 n5']);
+    expect(changesOf(leaderless([]))).toEqual([]);
   });
 
   it.each([

@@ -13,11 +13,23 @@ export interface DraftKeeper {
   holds(object: object): boolean;
 }
 
+/** Follows the objects that a state has in several places. */
+export interface SharingWatch {
+  /** Is told the first change of each object, and makes every container that has the object follow it. */
+  noteChanged(original: object, version: object, step: DraftScope): void;
+  /** Is told each draft or new object that the step has put into a new place, with its final value. */
+  noteStored(stored: object, result: object): void;
+}
+
 /** The state shared by all drafts created during one step. */
 export interface DraftScope {
   over: boolean;
   /** Without a keeper, the drafts are invalid once `over` is set. */
   readonly keeper: DraftKeeper | undefined;
+  /** The one draft of each object. Without this map, an object has a draft for each of its places. */
+  readonly drafts: Map<object, object> | undefined;
+  /** Needs `drafts`. Without a watch, a change reaches only the place through which the handler has first seen it. */
+  readonly sharing: SharingWatch | undefined;
   /** The copies of byte arrays that the handler has been given, each with its original and its container. */
   byteCopies: Map<object, { readonly original: Uint8Array; readonly parent: AnyContainerDraft }> | null;
   /** The objects that `resultOf` has visited since it started to guard against cycles, or null before then. */
@@ -31,8 +43,11 @@ export interface DraftScope {
 /** The operations that all `ContainerDraft` subclasses share, used for references between parents and children. */
 export interface AnyContainerDraft {
   readonly step: DraftScope;
+  /** The object for which the draft was created. */
+  readonly source: object;
   latest(): object;
   copied(): object;
+  follow(key: unknown, child: object): void;
   result(): object;
 }
 
@@ -55,13 +70,15 @@ export function behindDraft(value: object): object {
 }
 
 /** Makes the modified byte arrays part of the state. Those left in `byteCopies` revert to their originals. */
-export function keepModifiedBytes({ byteCopies, modified }: DraftScope): void {
+export function keepModifiedBytes(step: DraftScope): void {
+  const { byteCopies, modified, sharing } = step;
   if (byteCopies === null) return;
   for (const [copy, { original, parent }] of byteCopies) {
     if (sameBytes(original, copy)) continue;
     parent.copied();
     modified?.push(original);
     byteCopies.delete(copy);
+    sharing?.noteChanged(original, copy, step);
   }
 }
 
@@ -82,6 +99,7 @@ const LINEAR_SEARCH_MAX = 8;
 
 /** The draft state of one array, object, Map or Set: the original and, after the first write, a copy. */
 export abstract class ContainerDraft<Container extends object, Key> implements AnyContainerDraft {
+  private original: Container;
   private copy: Container | null = null;
   /** The drafts of child objects. They are kept here until the first write, and are then moved into the new copy. */
   private drafts: ChildDraft<Key> | null = null;
@@ -91,10 +109,12 @@ export abstract class ContainerDraft<Container extends object, Key> implements A
   private places: Key[] | null = null;
 
   constructor(
-    private original: Container,
+    readonly source: Container,
     private readonly parent: AnyContainerDraft | null,
     readonly step: DraftScope,
-  ) {}
+  ) {
+    this.original = source;
+  }
 
   protected abstract copyOf(original: Container): Container;
   protected abstract read(whole: Container, key: Key): unknown;
@@ -136,7 +156,13 @@ export abstract class ContainerDraft<Container extends object, Key> implements A
       }
       this.drafts = this.manyDrafts = null;
     }
+    this.step.sharing?.noteChanged(this.original, copy, this.step);
     return copy;
+  }
+
+  /** Takes the draft of a child that has changed, unless the step has put something else in its place. */
+  follow(key: Key, child: object): void {
+    if (this.read(this.copied(), key) === child) this.member(key, child);
   }
 
   /**
@@ -188,14 +214,16 @@ export abstract class ContainerDraft<Container extends object, Key> implements A
 
   /** Returns the final value. The draft then starts afresh from that value, so it never modifies a finished state. */
   result(): Container {
-    const { copy, places } = this;
-    if (copy === null) return this.original;
+    const { copy, places, original, step } = this;
+    if (copy === null) return original;
     this.original = copy;
     this.copy = this.places = null;
     for (const key of places ?? []) {
       const value = this.read(copy, key);
       if (!isObject(value)) continue;
-      const result = resultOf(value, this.step, 0);
+      const part = partOf(value);
+      const hasStayed = part?.step === step && part.source === this.read(original, key);
+      const result = hasStayed ? part.result() : resultOf(value, step, 0);
       if (result !== value) this.write(copy, key, result);
     }
     return copy;
@@ -210,6 +238,12 @@ const UNGUARDED_DEPTH_MAX = 8;
 
 /** Replaces the drafts nested in a newly stored object with their final values. */
 function resultOf(value: object, step: DraftScope, depth: number): object {
+  const result = withoutDrafts(value, step, depth);
+  step.sharing?.noteStored(value, result);
+  return result;
+}
+
+function withoutDrafts(value: object, step: DraftScope, depth: number): object {
   const part = partOf(value);
   if (part !== undefined) {
     if (part.step !== step) keepModifiedBytes(part.step);

@@ -7,7 +7,6 @@ import {
   keepModifiedBytes,
   partOf,
   type AnyContainerDraft,
-  type DraftKeeper,
   type DraftScope,
 } from '../content/container-draft.js';
 import { isObjectPrototype } from '../content/object-prototype.js';
@@ -32,13 +31,13 @@ import { isObjectPrototype } from '../content/object-prototype.js';
  * ends.
  */
 
-/**
- * Creates the draft of `state` for one step.
- * @param modified receives the objects of `state` that the step modifies
- * @param keeper lets the drafts outlive the step
- */
-export function createDraft<T extends object>(state: T, modified?: object[], keeper?: DraftKeeper): T {
-  return draftOf(state, null, { over: false, keeper, byteCopies: null, visited: null, modified, draftOf }) as T;
+/** Creates the draft of `state` for one step. */
+export function createDraft<T extends object>(
+  state: T,
+  { modified, keeper, drafts, sharing }: Partial<Pick<DraftScope, 'modified' | 'keeper' | 'drafts' | 'sharing'>> = {},
+): T {
+  const scope = { over: false, keeper, drafts, sharing, byteCopies: null, visited: null, modified, draftOf };
+  return draftOf(state, null, scope) as T;
 }
 
 /** Ends the step and returns the new state, or the original if nothing changed. */
@@ -53,6 +52,15 @@ export function finishDraft<T extends object>(draft: T): T {
 }
 
 function draftOf(value: object, parent: AnyContainerDraft | null, step: DraftScope): object {
+  const { drafts } = step;
+  const known = drafts?.get(value);
+  if (known !== undefined) return known;
+  const draft = newDraft(value, parent, step);
+  drafts?.set(value, draft);
+  return draft;
+}
+
+function newDraft(value: object, parent: AnyContainerDraft | null, step: DraftScope): object {
   if (Array.isArray(value)) return new ListDraft(value, parent, step).draft;
   if (value instanceof Map) return new DraftMap(new MapDraft(value, parent, step));
   if (value instanceof Set) return new DraftSet(new SetDraft(value, parent, step));

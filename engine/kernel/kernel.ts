@@ -2,6 +2,7 @@ import { assert } from '../../base/errors.js';
 import type { ConfigurationFacts } from '../protocol/configuration.js';
 import type { Endpoint, EventId, PendingIndex } from './numbers.js';
 import { Choices } from '../random/choices.js';
+import { SharingTrial } from '../nodes/sharing-trial.js';
 import { Clocks } from '../nodes/clock.js';
 import { setupEnd, type SimulationConfig } from '../config.js';
 import { ContentCopier } from '../content/content-copier.js';
@@ -109,7 +110,8 @@ export class Kernel {
     this.choices = new Choices(config.seed, config.choices, () => this.now);
     // State changes can be traced only if states are immutable values.
     const isRecorded = config.executionMode === 'recorded' || config.trace === 'states';
-    this.valueStates = isRecorded || config.live === true;
+    const mayShareDurable = config.disk !== undefined && SharingTrial.of(config.protocol).needsWholeState;
+    this.valueStates = isRecorded || config.live === true || mayShareDurable;
     this.countsMessages = config.live === true || (config.interventions ?? []).some((one) => 'message' in one);
     const nameOf = (index: number): string => this.endpointName(index);
     const isTraced = (config.trace ?? 'off') !== 'off' || config.compare === true;

@@ -1,15 +1,17 @@
-import type { DraftKeeper } from '../content/container-draft.js';
 import { ownCopy } from '../content/own-copy.js';
 import { formatPlain } from '../content/format-plain.js';
 import { asProtocolFault, assert, ProtocolFault, RUNTIME_ADVICE } from '../../base/errors.js';
 import { createDraft, finishDraft } from '../drafts/draft.js';
 import { durableKeeper } from '../drafts/durable-keeper.js';
+import { noteSharedParts, SharedParts, type NodeHalves } from '../drafts/shared-parts.js';
+import { SharingTrial } from './sharing-trial.js';
 import { extendStructuredClone, restoreStructuredClone } from '../drafts/structured-clone.js';
 import { EFFECT } from './effects.js';
 import { HandlerLog } from './handler-log.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { MessageSender } from '../network/message-sender.js';
 import { NodeServices } from './node-services.js';
+import type { Immutable } from './memento.js';
 import type { NodeTimers } from './node-timers.js';
 import { programStepName } from '../programs/step-name.js';
 import { NOTHING } from '../protocol/nothing.js';
@@ -30,17 +32,19 @@ import { StateChanges } from '../trace/changes.js';
  * and then sent. A message that is shared is copied again for each receiver.
  */
 export class StepRunner {
+  static readonly immutable: Immutable = { trial: 'itself' };
   readonly handlers: HandlerLog;
   private readonly step: StepNode;
   private readonly performer: StepEffects;
   /** The draft of the whole state, if states are immutable values. */
-  private draft: { durable: object; volatile: object } | null = null;
+  private draft: { readonly state: NodeHalves; readonly sharing: SharedParts } | null = null;
+  private readonly trial: SharingTrial;
   /**
    * True if disks are simulated. Durable states must then be immutable, so that the disk can revert to an earlier state
    * when it loses writes.
    */
   private readonly draftDurable: boolean;
-  private readonly keeper: DraftKeeper = durableKeeper(() => this.step.durable);
+  private readonly durableOnly = { keeper: durableKeeper(() => this.step.durable) };
   private readonly statesLevel: boolean;
   private readonly isIntercepted: boolean;
   private readonly roles: (Role | undefined)[] = [];
@@ -59,6 +63,7 @@ export class StepRunner {
   ) {
     const { config } = kernel;
     this.draftDurable = config.disk !== undefined;
+    this.trial = SharingTrial.of(config.protocol);
     this.statesLevel = config.trace === 'states';
     this.isIntercepted = config.host?.intercept !== undefined;
     this.handlers = new HandlerLog(kernel.nodes, kernel.types, codeWatchOf(config.host));
@@ -133,12 +138,14 @@ export class StepRunner {
     const { step } = this;
     const { durable, volatile } = step;
     if (this.kernel.valueStates) {
-      const draft = createDraft({ durable, volatile });
-      this.draft = draft;
-      step.durable = durable === NOTHING ? durable : draft.durable;
-      step.volatile = volatile === NOTHING ? volatile : draft.volatile;
+      const before = { durable, volatile };
+      const sharing = new SharedParts(before);
+      const state = createDraft(before, { drafts: new Map(), sharing });
+      this.draft = { state, sharing };
+      step.durable = durable === NOTHING ? durable : state.durable;
+      step.volatile = volatile === NOTHING ? volatile : state.volatile;
     } else if (durable !== NOTHING) {
-      step.durable = createDraft(durable, undefined, this.keeper);
+      step.durable = createDraft(durable, this.durableOnly);
     }
   }
 
@@ -239,7 +246,9 @@ export class StepRunner {
     const { nodes, drafts, valueStates } = this.kernel;
     this.draft = null;
     if (draft !== null) {
-      const state = finishDraft(draft);
+      const state = finishDraft(draft.state);
+      this.trial.steps++;
+      this.trial.hasChangedSharedDurable ||= draft.sharing.hasChangedDurable;
       nodes.durables[node] = state.durable;
       nodes.volatiles[node] = state.volatile;
     } else if (drafts && !valueStates && this.step.durable !== NOTHING) {
@@ -269,8 +278,10 @@ export class StepRunner {
     return false;
   }
 
-  /** Called when a node starts, so that its next step records its whole state and its role. */
-  forgetRole(node: number): void {
+  /** Called when a node has its initial state. Its next step records its whole state and its role. */
+  noteStart(node: number): void {
+    const { nodes, valueStates } = this.kernel;
+    if (valueStates) noteSharedParts({ durable: nodes.durables[node]!, volatile: nodes.volatiles[node]! });
     this.roles[node] = undefined;
     if (this.statesLevel) this.fresh.add(node);
   }

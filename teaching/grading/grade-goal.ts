@@ -119,5 +119,5 @@ async function externalState(runner: GoalRunner, { seed, digest }: SeedOutcome):
   if (again === null || again === digest) return null;
   const rule = await runner.brokenRule(seed);
   if (rule?.property === DETERMINISM && !rule.message.startsWith('console')) return rule.message;
-  return 'runs differently each time: it keeps data in an imported package, or modifies an object that its state holds in two places without `clone`';
+  return 'runs differently each time: it keeps data in an imported package';
 }

@@ -26,7 +26,7 @@ function causeOf(...runs: readonly ScenarioRun[]): Pick<Violation, 'message' | '
     ({ violations }) => violations.find(({ property }) => property === 'no-exceptions') ?? [],
   );
   if (thrown.length !== 1) {
-    const cause = `${DIFFERS}: the protocol keeps data outside its node state, or modifies an object that is in two places of that state (store a copy made with clone)`;
+    const cause = `${DIFFERS}: the protocol keeps data outside its node state`;
     const [seen] = runs.flatMap(({ violations }) => violations);
     return { message: seen ? `${cause}. One run violated ${seen.property} (${seen.message})` : cause, cause };
   }

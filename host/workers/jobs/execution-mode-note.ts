@@ -23,9 +23,8 @@ export function executionModeNote(recorded: ScenarioRun, runDirect: () => Scenar
   const verdict = violation === undefined ? direct.verdict : `a violation of ${violation.property}`;
   return [
     `this run used recorded mode, which the visualizer and state traces need. In direct mode, the default, the run ` +
-      `differs and its verdict is ${verdict}. The modes differ if a handler modifies an object that its ` +
-      `state holds in two places, or keeps data outside its node. Copy values with ` +
-      `clone() from splitbrain; \`splitbrain verify\` finds the first difference`,
+      `differs and its verdict is ${verdict}. The modes differ if a handler keeps data outside its node; ` +
+      '`splitbrain verify` finds the first difference',
   ];
 }
 

@@ -103,9 +103,7 @@ function apply(node: ProbeNode, [what, where, key, n]: Op): void {
       for (const value of map.values()) if (typeof value === 'object') (value as { n: number }).n += n;
       break;
     case 'share':
-      // Copy explicitly, as protocol code must. In recorded mode, an object stored in two locations becomes two
-      // separate objects in the next step.
-      fields[key] = list.slice(0, 2).map((item) => ({ ...item }));
+      fields[key] = list.slice(0, 2);
       break;
     case 'swap':
       [fields['a'], fields['b']] = [fields['b'], fields['a']];
@@ -162,7 +160,7 @@ describe('the two execution modes', () => {
     );
   });
 
-  it('differ on an object stored in two locations, which stays shared only in direct mode', () => {
+  it('agree on an object that is stored in two places', () => {
     const aliasing = probe({
       volatile: () => ({ one: [1], other: [1] }),
       onStart: (node) => node.setTimer('share', ms(1)),
@@ -174,9 +172,7 @@ describe('the two execution modes', () => {
         push: (node) => void node.volatile['one'].push(2),
       },
     });
-    expect(() => assertSameAtBothSpeeds(quiet({ protocol: aliasing, nodes: 1 }), ['1'])).toThrow(
-      /differ in the final states/,
-    );
+    expect(() => assertSameAtBothSpeeds(quiet({ protocol: aliasing, nodes: 1 }), ['1'])).not.toThrow();
   });
 
   it('in recorded mode, each state shares its unchanged parts with the previous one', () => {

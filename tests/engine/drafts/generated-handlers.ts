@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 
-/* Handlers that are generated from every method of the built-in containers. They never keep one object in two places. */
+/* Handlers that are generated from every method of the built-in containers. */
 
 // The handlers call methods by name.
 // oxlint-disable-next-line typescript/no-explicit-any
@@ -57,7 +57,9 @@ const locking =
     const { record, list } = own;
     for (const part of [record, list]) lock(part);
     const changes = [Reflect.set(record, keyOf(n), entry(n)), Reflect.set(list, list.length, entry(n))];
-    const facts = [Reflect.deleteProperty(record, 'k1'), Object.isFrozen(list), Object.isSealed(record)];
+    // V8 calls a sealed empty array frozen, although its length is writable. For a proxy, it follows the standard.
+    const isFrozen = list.length > 0 && Object.isFrozen(list);
+    const facts = [Reflect.deleteProperty(record, 'k1'), isFrozen, Object.isSealed(record)];
     Object.assign(own, { record: { ...record }, list: [...list] });
     return [changes, facts];
   };
@@ -154,13 +156,30 @@ const MOVES: Record<string, Action> = {
   ...Object.fromEntries((['list', 'map', 'set', 'record'] as const).map((name) => [`swap ${name}`, swap(name)])),
 };
 
+/** These leave an object in two places. */
+const SHARES: Record<string, Action> = {
+  inList: (own, other, n) => own.list.push(other.list.at(-1) ?? entry(n)),
+  inMap: (own, other, n) => void own.map.set(keyOf(n), other.list.at(-1) ?? entry(n)),
+  inRecord: (own, other, n) => void (own.record[keyOf(n)] = other.map.getOrInsert(keyOf(n), entry(n))),
+  newTwice: (own, other, n) => own.list.push((other.record[keyOf(n)] = entry(n))),
+  fields: (own, other, n) => own.list.push({ ...(other.list.at(-1) ?? entry(n)) }),
+  items: (own, other) => void (own.list = [...other.list]),
+  ...Object.fromEntries(
+    (['list', 'map', 'set', 'record'] as const).map((name): [string, Action] => [
+      name,
+      (own, other) => void Object.assign(own, { [name]: other[name] }),
+    ]),
+  ),
+  isSame: (own, other, n) => [own.list.indexOf(other.record[keyOf(n)]!), own.list.at(-1) === other.map.get(keyOf(n))],
+};
+
 const ACTIONS = new Map<string, Action>(
-  Object.entries({ ...METHODS, move: MOVES }).flatMap(([group, actions]) =>
+  Object.entries({ ...METHODS, move: MOVES, share: SHARES }).flatMap(([group, actions]) =>
     Object.entries(actions).map(([name, action]) => [`${group}.${name}`, action as Action] as const),
   ),
 );
 
-const names = [...ACTIONS.keys()];
+const names = [...ACTIONS.keys()].filter((one) => !one.startsWith('share.'));
 const place = fc.constantFrom('durable' as const, 'volatile' as const, 'message' as const);
 const name = fc.oneof(fc.constantFrom(...names), fc.constantFrom(...names.filter((one) => one.startsWith('move.'))));
 const statement = fc.record({ name, own: place, other: place, n: fc.nat(6) });
@@ -170,6 +189,19 @@ export type Places = Record<Statement['own'], Holder>;
 
 /** The statements of each of a node's steps. */
 export const handlers = fc.array(fc.array(statement, { maxLength: 6 }), { minLength: 2, maxLength: 6 });
+
+// A shared list would stay locked in its other place, which drafts do not imitate.
+const sharingName = fc.oneof(
+  name.filter((one) => !/freeze|seal|preventExtensions/.test(one)),
+  fc.constantFrom(...Object.keys(SHARES).map((one) => `share.${one}`)),
+  fc.constantFrom('move.changeInList', 'move.changeInMap', 'move.changeInRecord'),
+);
+
+/** Like `handlers`, but they also keep objects in two places, and change them there. */
+export const sharingHandlers = fc.array(
+  fc.array(fc.record({ name: sharingName, own: place, other: place, n: fc.nat(6) }), { minLength: 2, maxLength: 6 }),
+  { minLength: 3, maxLength: 6 },
+);
 
 /** One handler for each action, which uses it on the durable state in two steps. */
 export const EACH_ACTION: Statement[][][] = names.map((one) =>

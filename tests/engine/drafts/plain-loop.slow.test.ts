@@ -4,8 +4,9 @@ import { buildModel } from '../../../analysis/search/explore/model/build-model.j
 import { ms, type AnyProtocol, type SimulationConfig } from '../../../engine/index.js';
 import { defineScenario } from '../../../harness/index.js';
 import { searchToEnd } from '../../analysis/search/explore/search-to-end.js';
+import { pastTrial } from './past-trial.js';
 import { probe, runQuiet } from '../probe.js';
-import { EACH_ACTION, execute, handlers, holder, METHODS, textOf } from './generated-handlers.js';
+import { EACH_ACTION, execute, handlers, holder, METHODS, sharingHandlers, textOf } from './generated-handlers.js';
 import type { Holder, Places, Statement } from './generated-handlers.js';
 
 /*
@@ -35,9 +36,17 @@ function onPlainLoop(steps: Steps): Set<string> {
   for (const id of ['n2', 'n3']) {
     const state = { durable: holder(0), volatile: holder(3) };
     let message: Message | undefined = FIRST;
-    while (message !== undefined) message = takeStep(steps, id, state, structuredClone(message), seen);
+    while (message !== undefined) message = takeStep(steps, id, state, asReceived(message), seen);
   }
   return seen;
+}
+
+/** As on a real network, a message arrives as a tree, even if the sender has put one object into it twice. */
+function asReceived(value) {
+  if (value instanceof Map) return new Map([...value].map(([key, item]) => [key, asReceived(item)]));
+  if (Array.isArray(value)) return value.map(asReceived);
+  if (value?.constructor !== Object) return structuredClone(value);
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, asReceived(item)]));
 }
 
 function protocolOf(steps: Steps, seen: Set<string>): AnyProtocol {
@@ -61,25 +70,27 @@ const MODES: Record<string, Partial<SimulationConfig>> = {
   'recorded with a disk and traced states': { disk: {}, trace: 'states' },
 };
 
-function expectAgreement(steps: Steps): void {
-  const expected = [...onPlainLoop(steps)].toSorted();
-  for (const [mode, config] of Object.entries(MODES)) {
-    const seen = new Set<string>();
-    const { violations } = runQuiet({ protocol: protocolOf(steps, seen), until: ms(500), ...config });
-    expect(violations, mode).toEqual([]);
-    expect([...seen].toSorted(), mode).toEqual(expected);
-  }
+function seenIn(steps: Steps, config: Partial<SimulationConfig>, prepare = (protocol) => protocol): string[] {
   const seen = new Set<string>();
-  const scenario = defineScenario({
-    protocol: protocolOf(steps, seen),
-    name: 'law',
-    summary: 'A law.',
-    nodes: 3,
-    until: '1s',
-  });
+  const { violations } = runQuiet({ protocol: prepare(protocolOf(steps, seen)), until: ms(500), ...config });
+  expect(violations).toEqual([]);
+  return [...seen].toSorted();
+}
+
+function explored(steps: Steps) {
+  const seen = new Set<string>();
+  const protocol = protocolOf(steps, seen);
+  const scenario = defineScenario({ protocol, name: 'law', summary: 'A law.', nodes: 3, until: '1s' });
   const model = buildModel(scenario, { bounds: { faults: 0 } });
   expect(searchToEnd(model, { statesMax: 1_000 }).counterexample).toBeUndefined();
-  expect([...seen].toSorted(), 'explore').toEqual(expected);
+  return { seen: [...seen].toSorted(), obstacles: model.coverage().obstacles };
+}
+
+function expectAgreement(steps: Steps): void {
+  const expected = [...onPlainLoop(steps)].toSorted();
+  for (const [mode, config] of Object.entries(MODES)) expect(seenIn(steps, config), mode).toEqual(expected);
+  expect(seenIn(steps, { disk: {}, trace: 'off' }, pastTrial), 'with drafts of durable alone').toEqual(expected);
+  expect(explored(steps).seen, 'explore').toEqual(expected);
 }
 
 describe('a handler behaves in every mode as it does on a plain loop', () => {
@@ -102,6 +113,19 @@ describe('a handler behaves in every mode as it does on a plain loop', () => {
   it('with generated handlers', async () => {
     await fc.assert(
       fc.asyncProperty(handlers, async (steps) => expectAgreement(steps)),
+      { seed: 1, numRuns: 200 },
+    );
+  });
+
+  it('with handlers that keep an object in two places', async () => {
+    await fc.assert(
+      fc.asyncProperty(sharingHandlers, async (steps) => {
+        const expected = [...onPlainLoop(steps)].toSorted();
+        for (const [mode, config] of Object.entries(MODES)) expect(seenIn(steps, config), mode).toEqual(expected);
+        // An exploration treats states as values, so it may end as undecided instead.
+        const { seen, obstacles } = explored(steps);
+        if (obstacles.length === 0) expect(seen, 'explore').toEqual(expected);
+      }),
       { seed: 1, numRuns: 200 },
     );
   });

@@ -102,7 +102,7 @@ export class HandlerRunner {
     const { node } = this;
     const { nodes } = this.setup;
     const modified: object[] = [];
-    const draft = createDraft({ durable: state.durable, volatile: state.volatile }, modified);
+    const draft = createDraft({ durable: state.durable, volatile: state.volatile }, { modified, drafts: new Map() });
     node.index = nodes.index(state.id);
     node.id = state.id;
     node.options = nodes.options[node.index]!;

@@ -38,13 +38,19 @@ export function realTimerFault(name: string): ProtocolFault {
   );
 }
 
+const REMEDIES = {
+  clock: 'use node.wall() or node.monotonic()',
+  random: 'use node.random',
+  locale:
+    "it depends on the machine's locale or time zone, so compare strings with < and >, and use the UTC methods of Date",
+  rounding: 'its last digits differ between JavaScript engines, so calculate with +, -, *, / and Math.sqrt',
+  host: "it depends on the machine, so use the node's methods, or pass the value in the protocol's options",
+};
+
 /** Returns the stub that replaces a source of nondeterminism. */
-export function trap(name: string): () => never {
+export function trap(name: string, kind: keyof typeof REMEDIES = 'host'): () => never {
   return () => {
-    throw new ProtocolFault(
-      'determinism',
-      `${name} is not deterministic: protocol code must get time and randomness from its node`,
-    );
+    throw new ProtocolFault('determinism', `${name} is not deterministic: ${REMEDIES[kind]}`);
   };
 }
 
@@ -52,7 +58,7 @@ export function trap(name: string): () => never {
 export function poisonSource(poison: PoisonProperty, { name, kind, owner, key }: AmbientSource): void {
   const apply = (): never => {
     if (kind === 'timer') throw realTimerFault(name);
-    return trap(name)();
+    return trap(name, kind)();
   };
   // With several arguments, `Date` uses the machine's time zone.
   const construct = (target: () => void, given: unknown[], subclass: () => void): object =>
@@ -77,17 +83,10 @@ export function withPoisonedBuiltIns<T>(action: () => T, poisonMore?: (poison: P
     // The global object of a browser's worker inherits most of its properties.
     restore.unshift(() => (old ? Object.defineProperty(owner, name, old) : Reflect.deleteProperty(owner, name)));
   };
-  const sort = Array.prototype.sort;
   try {
     // oxlint-disable-next-line eslint-js/no-restricted-syntax -- no function of Math is called here
-    for (const name of INEXACT_MATH) poison(Math, name, { value: trap(`Math.${name}`) });
-    for (const [owner, name] of LOCALE) poison(owner, name, { value: trap(name) });
-    poison(Array.prototype, 'sort', {
-      value(this: unknown[], comparator?: (a: unknown, b: unknown) => number) {
-        if (comparator === undefined) trap('sort without a comparator')();
-        return sort.call(this, comparator);
-      },
-    });
+    for (const name of INEXACT_MATH) poison(Math, name, { value: trap(`Math.${name}`, 'rounding') });
+    for (const [owner, name] of LOCALE) poison(owner, name, { value: trap(name, 'locale') });
     for (const source of ambientSourcesOf(globalThis)) poisonSource(poison, source);
     poisonMore?.(poison);
     for (const name of HOST_GLOBALS) poison(globalThis, name, { get: trap(name) });

@@ -39,6 +39,8 @@ export function adoptTestRealm(realm: typeof globalThis): void {
     realm[shared.name as 'Map' | 'Set'].prototype.constructor = shared;
     Reflect.set(realm, shared.name, shared);
   }
+  // The engine extends this realm's function during a step, so that it can copy drafts.
+  realm.structuredClone = (value, options) => structuredClone(value, options);
 }
 
 /** The console of the running test file, whose output the test runner shows with the test. */

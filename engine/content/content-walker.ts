@@ -253,11 +253,15 @@ export class ContentWalker {
   }
 
   private member(key: unknown, tape: ContentTape | null, what: string): void {
-    if (typeof key !== 'string' && typeof key !== 'number') {
+    if (!isKey(key)) {
       throw new ContentProblem(`${what} that is ${describe(key)} (expected a string or a number)`);
     }
     this.walk(key, 0, tape, false, NO_TYPE);
   }
+}
+
+function isKey(value: unknown): boolean {
+  return typeof value === 'string' || typeof value === 'number';
 }
 
 /** True for the field `type` of a message. The digest has the type already, so the field is not hashed again. */
@@ -342,6 +346,8 @@ function pathOfProblem(root: unknown): string | undefined {
     try {
       if (isOutlivedDraft(value)) return path;
       if (Array.isArray(value)) return first(value.entries(), (i) => `${path}[${String(i)}]`);
+      const hasKeys = value instanceof Set || value instanceof Map;
+      if (hasKeys && ![...value.keys()].every(isKey)) return path;
       if (value instanceof Set) return first(value.entries(), () => path);
       if (value instanceof Map) return first(value.entries(), (key) => `${path}.get(${String(key)})`);
       if (!hasPlainPrototype(value)) return path;

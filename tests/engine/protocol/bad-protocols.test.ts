@@ -213,8 +213,8 @@ describe('non-plain data', () => {
       /an instance of Int16Array at body\.bytes/,
     ],
     ['a map in a map', new Map([['k', new Map([['f', oops]])]]), /the function oops at body\.get\(k\)\.get\(f\)/],
-    ['keys that are objects', new Map([[{}, 1]]), /a Map key that is an instance of Object/],
-    ['members that are objects', new Set([{}]), /a Set member that is an instance of Object/],
+    ['keys that are objects', new Map([[{}, 1]]), /a Map key that is an instance of Object .* at body/],
+    ['members that are objects', new Set([{}]), /a Set member that is an instance of Object .* at body/],
     ['excessive nesting', deep, /nesting deeper than 100/],
   ];
 

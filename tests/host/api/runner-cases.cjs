@@ -55,6 +55,7 @@ module.exports = ({ test, expect, mocks, engine, node, runtime, scenarios, testi
       onMessage: {
         Hello(self, { names }, from) {
           self.durable.seen.set(from, { names: [...names] });
+          if (!structuredClone(self.durable.seen).has(from)) throw new Error('the copy of the map is empty');
           self.mark(String(names instanceof Set && self.durable.seen instanceof Map && !(names instanceof Map)));
         },
       },

@@ -99,7 +99,7 @@ export function consensusChecks(selected: ProgramsDefinition['consensus'] = fals
   });
 }
 
-function enforcedChecks(selected: NonNullable<ProgramsDefinition['consensus']>): readonly ConsensusCheck[] {
+export function enforcedChecks(selected: NonNullable<ProgramsDefinition['consensus']>): readonly ConsensusCheck[] {
   if (selected === 'strict') return CONSENSUS_CHECKS;
   if (selected === true) return CONSENSUS_CHECKS.filter((name) => !isElectionRule(name));
   return selected === false ? [] : selected;

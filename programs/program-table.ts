@@ -6,6 +6,7 @@ import { AGREED_LEADER_OPTIONS, areAgreedLeaderOptions } from '../engine/electio
 import { formatValue } from '../engine/content/format-plain.js';
 import { UsageError } from '../base/errors.js';
 import { US_PER_MS, type Micros } from '../engine/time.js';
+import { checkedInputsOf } from './checked-inputs.js';
 import { decoderFormat } from './decoder-format.js';
 import { forgetFiles } from './javascript/loader/file-cache.js';
 import { runMain } from './javascript/loader/module-loader.js';
@@ -224,6 +225,7 @@ export class ProgramTable {
     if (host.machine.isClient) return;
     host.runsLibrary = this.definition.library === true;
     host.checksConsensus = Boolean(this.definition.consensus);
+    host.checkedInputs = checkedInputsOf(this.definition);
     host.decoders = this.decoders;
     if (this.logRules.length > 0) host.logReader = this.logReaderOf(host);
   }

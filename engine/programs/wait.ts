@@ -73,6 +73,17 @@ export interface GuessedRole {
   readBy?: string;
 }
 
+/** A value that a program has handed over, and of which the simulator could copy only a part. */
+export interface UnseenValue {
+  readonly use: 'command' | 'state' | 'mark' | 'result';
+  /** The name of the hook, the exposed field, the mark or the request. */
+  readonly name: string;
+  /** A noun phrase such as `the private state of an instance of Command at batch.0`. */
+  readonly part: string;
+  /** The line of the program that has handed the value over, if it is known. */
+  readonly site: string | undefined;
+}
+
 /** The trouble that an operating system has seen in its programs. */
 export interface ProgramTrouble {
   readonly waits: readonly Wait[];
@@ -83,6 +94,7 @@ export interface ProgramTrouble {
   /** The long waits of connections whose peers can be reached by now. */
   readonly backOffs?: readonly BackOff[];
   readonly guessedRole?: GuessedRole | undefined;
+  readonly unseenValues?: readonly UnseenValue[];
   readonly childCrashes?: readonly ChildCrash[];
   /** The errors that functions of `serve` have thrown. Their clients get only the message. */
   readonly servedErrors?: readonly ServedError[];

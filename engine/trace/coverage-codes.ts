@@ -11,6 +11,7 @@ export const COVERAGE_CODES = [
   'no-effect',
   'written-fault',
   'unmeasured',
+  'unseen-value',
   'claim',
   'request',
   'cut-off',

@@ -27,6 +27,7 @@ const GAPS = {
   'no-effect': (field) => `${field} has no effect`,
   'written-fault': (fault) => `${fault} never took effect`,
   unmeasured: (check) => `${check} needs a history, but history is "measured"`,
+  'unseen-value': (value) => `a check could not see all of ${value}`,
   claim: (claim) => `${claim} never took effect`,
   'unserved-request': (request) => `no ${request} succeeded`,
   'nothing-checked': () => 'nothing was checked; add a check, or a reason in notChecked.results',

@@ -72,6 +72,7 @@ export function missedObligation({ check, code }: Omit<NotChecked, 'reason'>, as
     case 'no-effect':
     case 'written-fault':
     case 'unmeasured':
+    case 'unseen-value':
       return gapFinding(code, check);
     case 'unrequested-change':
       return asked.isSearch ? gapFinding(code, check) : undefined;

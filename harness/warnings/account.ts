@@ -26,6 +26,7 @@ import { findWarnings, isMerelyLong, lateViolation, type Findings } from './find
 import { followUp, type EndedRun } from './follow-up.js';
 import { lostCommits } from './lost-commits.js';
 import { assertionCoverage, programFailures } from './program-failures.js';
+import { unseenValueCoverage } from './unseen-values.js';
 import { roughly } from '../wording/warning-text.js';
 import { DEFECTS, WARNING_KINDS, type Warning } from '../wording/warning.js';
 import { stuckRuleOf, findDefects } from './defects.js';
@@ -54,7 +55,11 @@ export function account(ended: EndedRun): RunEvidence {
       : {
           ...ofWork,
           warnings: merged(ofWork.warnings, defects),
-          coverage: [...ofWork.coverage, ...assertionCoverage(trouble, run)],
+          coverage: [
+            ...ofWork.coverage,
+            ...assertionCoverage(trouble, run),
+            ...unseenValueCoverage(trouble, run.scenario),
+          ],
         };
   return backOffs === undefined ? accounted : withBackOff(accounted, backOffs);
 }

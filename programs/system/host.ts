@@ -62,6 +62,9 @@ const LOOPBACK = /^(localhost|127(\.\d+){3}|0\.0\.0\.0|::1?|::ffff:127(\.\d+){3}
 /** Hosts have addresses in 198.18.0.0/16, which RFC 2544 reserves for tests. */
 const ADDRESS = /^(?:::ffff:)?198\.18\.(\d+)\.(\d+)$/;
 
+/** The values of a program that invariants read: any exposed field, the applied commands, and roles, terms and votes. */
+export type CheckedInputs = Readonly<Record<'state' | 'commands' | 'elections', boolean>>;
+
 /** A node or a client as a computer: its name, its address and its kernel's devices. */
 export class Host {
   readonly name: string;
@@ -73,6 +76,7 @@ export class Host {
   /** These two are true if the scenario of the host's program has `library` and `consensus`. */
   runsLibrary = false;
   checksConsensus = false;
+  checkedInputs: CheckedInputs = { state: false, commands: false, elections: false };
   /** True once one of the host's processes has called `splitbrain.document`. */
   exposesDocument = false;
   /** True if the host's program really encrypts, and so cannot use the plaintext stand-in for TLS. */

@@ -5,6 +5,7 @@ import type {
   FailedAssertion,
   GuessedRole,
   ServedError,
+  UnseenValue,
   Wait,
 } from '../../engine/programs/wait.js';
 import { US_PER_MS, type Micros } from '../../engine/time.js';
@@ -30,6 +31,7 @@ export class TroubleLog {
   /** The first uncaught error or, if there is none, the first failing status. */
   childCrash: ChildCrash | undefined;
   guessedRole: GuessedRole | undefined;
+  readonly unseenValues: UnseenValue[] = [];
   /** The latest long waits of the host's connections. */
   readonly backOffs: BackOff[] = [];
   readonly faultEffects: Micros[] = [];

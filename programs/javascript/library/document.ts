@@ -67,7 +67,7 @@ class ExposedDocument {
       if (document === undefined) throw refuse('is undefined');
       const opaque: OpaqueObject[] = [];
       const copy = serialize(document, refuse, (original, fields) => {
-        const found = asOpaque(original, fields);
+        const found = asOpaque(original, Object.keys(fields).length > 0);
         if (found !== undefined) opaque.push(found);
       });
       this.latest = { kind: 'read', document: canonical(copy), opaque };

@@ -3,7 +3,9 @@ import { APPLIED_MARK, SNAPSHOT_MARK, type AppliedCommand } from '../../../engin
 import { hookMistake, serializedArgument } from '../process/hook-mistake.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { asConstant } from '../process/to-plain.js';
+import { noteUnseen } from '../process/unseen-values.js';
 import { replicatedLogOf, type ReplicatedLog } from './replicated-log.js';
+import { lostStateIn, possibleDifference, unseenParts } from './unseen-parts.js';
 
 const RECENT_MAX = 8;
 
@@ -30,6 +32,7 @@ class Replica {
     const index = this.checkedIndex('applied', givenIndex);
     const applied = { index, command: serializedArgument(process, 'the command', givenCommand ?? null) };
     if (process.end !== null) return;
+    if (process.host.checkedInputs.commands) this.noteUnseenParts(index, givenCommand);
     process.host.machine.mark(APPLIED_MARK, applied);
     this.log.apply(process.host.name, applied, this.reached);
     process.host.machine.reportPosition(index);
@@ -44,6 +47,15 @@ class Replica {
     this.process.host.machine.reportPosition(this.log.lastCommandUpTo(index));
     this.reached = index;
     this.recent = [];
+  }
+
+  private noteUnseenParts(index: number, command: unknown): void {
+    const parts = unseenParts(command);
+    if (parts.length === 0) return;
+    const others = this.log.unseenParts.get(index);
+    if (others === undefined) this.log.unseenParts.set(index, parts);
+    const unseen = lostStateIn(parts) ?? possibleDifference(parts, others ?? []);
+    noteUnseen(this.process, { use: 'command', name: 'splitbrain.applied' }, unseen);
   }
 
   private checkedIndex(hook: string, given: unknown): number {

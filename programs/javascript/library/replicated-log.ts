@@ -5,6 +5,7 @@ import type { AppliedCommand } from '../../../engine/programs/applied-commands.j
 import { countBefore } from '../../system/count-before.js';
 import type { Device, Host } from '../../system/host.js';
 import { AcknowledgedWrites } from './acknowledged-writes.js';
+import type { UnseenPart } from './unseen-parts.js';
 
 /** A command, and the node that was the first to apply it. */
 interface Entry extends AppliedCommand {
@@ -24,6 +25,8 @@ export function replicatedLogOf(host: Host): ReplicatedLog {
  */
 export class ReplicatedLog implements Device {
   readonly writes = new AcknowledgedWrites();
+  /** By index, the classes and functions that the copy of a command lacks, from the first node that had any. */
+  readonly unseenParts = new Map<number, readonly UnseenPart[]>();
   disagreement: string | undefined;
   disorder: string | undefined;
   /** True once two commands at one index, or two successive indexes of one node, have been compared. */

@@ -7,6 +7,7 @@ import { thrownFrames } from './call-site.js';
 import { openTasks } from './open-tasks.js';
 import type { SimulatedProcess } from './simulated-process.js';
 import { toPlain } from './to-plain.js';
+import { noteLostState } from './unseen-values.js';
 
 const CAUSES_MAX = 3;
 
@@ -59,6 +60,7 @@ export async function runFunction(
       throw process.abort(new UsageError('programs', message, hint));
     }
     outcome = { type: 'ok', result: toPlain(result, `the result of ${request}`) };
+    noteLostState(process, { use: 'result', name: request }, result);
   } catch (error) {
     // No network failure raises this error. As an unknown outcome, a typo in the function would go unnoticed.
     if (error instanceof ReferenceError || process.abortIfFatal(error)) throw error;

@@ -2,10 +2,12 @@ import { plainEquals } from '../../../engine/content/plain.js';
 import type { LeaderInference } from '../../system/leader-inference.js';
 import type { SimulatedProcess } from './simulated-process.js';
 import { toPlain } from './to-plain.js';
+import { noteLostState, requireVisible } from './unseen-values.js';
 
 const INFERRED = 'the leader was inferred from the traffic, and may be wrong or late (declare logs.roles)';
 const PASSED_ON =
   'the only role in logs.roles was passed on, but its holder may have kept it (add the line that ends it)';
+const ELECTION_FIELDS = ['role', 'term', 'leader'];
 
 type State = Record<string, unknown>;
 
@@ -27,23 +29,25 @@ export function expose(shown: State, root: SimulatedProcess, inference: LeaderIn
     if (isLeader) host.machine.reportNotChecked('roles', INFERRED);
     if (isLeader || host.logReader?.hasLostRole === true)
       host.trouble.guessedRole ??= { node: host.name, reason: isLeader ? INFERRED : PASSED_ON };
-    if (inference ?? host.logReader ?? host.status) update(shown, isLeader ? { role: 'leader' } : merged);
+    if (inference ?? host.logReader ?? host.status) update(root, shown, isLeader ? { role: 'leader' } : merged);
   }
   for (const process of exposing) {
     if (process !== root && root.end !== null) return;
     process.step(() => {
       for (const state of process.local(exposers)) Object.assign(merged, state());
-      if (process === exposing.at(-1)) update(shown, merged);
+      if (process === exposing.at(-1)) update(process, shown, merged);
     });
   }
 }
 
 /** Changes only the fields that differ, so that a trace shows only those. */
-function update(shown: State, exposed: State): void {
+function update(process: SimulatedProcess, shown: State, exposed: State): void {
   for (const field of Object.keys(shown)) if (!(field in exposed)) delete shown[field];
   for (const field of Object.keys(exposed)) {
     if (isUnchanged(shown[field], exposed[field])) continue;
     const value = toPlain(exposed[field], 'the exposed state');
+    if (ELECTION_FIELDS.includes(field)) requireVisible(process, `the exposed ${field}`, exposed[field]);
+    if (process.host.checkedInputs.state) noteLostState(process, { use: 'state', name: field }, exposed[field]);
     if (value === undefined) delete shown[field];
     else if (!plainEquals(shown[field], value)) shown[field] = value;
   }

@@ -14,6 +14,7 @@ import { hookMistake } from './hook-mistake.js';
 import { portsOf } from './ports.js';
 import type { SimulatedProcess } from './simulated-process.js';
 import { toPlain } from './to-plain.js';
+import { noteLostState, requireVisible } from './unseen-values.js';
 
 export function programHooks(process: SimulatedProcess): ProgramHooks {
   const mainThread = (hook: string): SimulatedProcess => {
@@ -47,7 +48,12 @@ export function programHooks(process: SimulatedProcess): ProgramHooks {
     document: (read) => ownProcess('document').local(documentOf).register(read),
     applied: (index, command) => ownProcess('applied').local(exposedReplica).applied(index, command),
     installedSnapshot: (index) => ownProcess('installedSnapshot').local(exposedReplica).installedSnapshot(index),
-    voted: (term, candidate) => reportVote(ownProcess('voted'), term, candidate),
+    voted(term, candidate) {
+      reportVote(ownProcess('voted'), term, candidate);
+      if ((candidate ?? '') === '') return;
+      requireVisible(process, 'the term', term);
+      requireVisible(process, 'the candidate', candidate);
+    },
     exposeConfiguration: (read) => exposeConfiguration(ownProcess('exposeConfiguration'), read),
     // A shared function would carry the properties that a program adds to it into later runs.
     redirect: (to) => redirect(to),
@@ -58,6 +64,7 @@ export function programHooks(process: SimulatedProcess): ProgramHooks {
       if (process.end !== null) return;
       process.host.effects++;
       process.host.machine.mark(name, toPlain(detail, `the detail of the mark ${name}`));
+      noteLostState(process, { use: 'mark', name }, detail);
     },
     expose(state) {
       if (typeof state !== 'function') {

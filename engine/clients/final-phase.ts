@@ -36,6 +36,7 @@ interface Parts {
     atEnd(): void;
     afterRecovery(operations: readonly EndedOperation[], isLast: boolean): boolean;
   };
+  readonly unfreezePrograms: () => void;
 }
 
 /** Ends a run with a recovery period and final reads. See `FinalPhaseConfig`. */
@@ -92,6 +93,7 @@ export class FinalPhase {
     if (!this.isEarly) invariants.atEnd();
     if (this.kernel.recorder.stopping) return;
     clients.stop();
+    this.parts.unfreezePrograms();
     faults.heal();
     this.awaitQuiescence();
   }

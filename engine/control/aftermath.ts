@@ -16,6 +16,7 @@ import type { Violation } from '../trace/record.js';
 import type { Driver } from './driver.js';
 import { pendingOf } from './inspection.js';
 import { MessageChains } from './message-chains.js';
+import { unfreezePrograms } from './unfreeze.js';
 import type { StoredState } from '../programs/stored-state.js';
 
 /** Linux gives up retransmitting after about 15 minutes, which is the longest timeout that programs commonly rely on. */
@@ -175,6 +176,7 @@ export class Aftermath {
     const { bytes } = this;
     const known = kernel.recorder.violations.length;
     const run = (): boolean => {
+      unfreezePrograms(system);
       if (keepsFaults) faults.stopInjecting();
       else faults.heal();
       for (;;) {

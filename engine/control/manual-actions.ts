@@ -6,6 +6,7 @@ import { NONE } from '../trace/log.js';
 import type { HandAction, Intervention } from './intervention.js';
 import { nodeIndex } from './inspection.js';
 import { isStale, messagesInFlight, type MessageInFlight } from './messages-in-flight.js';
+import { unfreeze } from './unfreeze.js';
 import { falsify } from '../byzantine/falsify.js';
 import { checkMayBeByzantine } from '../byzantine/twins.js';
 import { formatValue } from '../content/format-plain.js';
@@ -177,17 +178,9 @@ export class ManualActions {
   }
 
   private unfreeze(latency: Micros): string | null {
-    const { kernel, timers } = this.system;
-    const { clocks, network, queue, pending, now } = kernel;
-    if (!clocks.areManual) return 'the clocks already run by themselves';
+    if (!this.system.kernel.clocks.areManual) return 'the clocks already run by themselves';
     checkTime(latency, 'delay', 'unfreeze');
-    timers.leaveManualClocks();
-    clocks.startRunning(now);
-    network.links.addRule({ rule: { latency: { constant: latency } } });
-    for (const { entry, time } of messagesInFlight(this.system)) {
-      if (entry !== null && time !== null) queue.push(Math.min(time, now + latency), pending.detach(entry));
-    }
-    network.links.expectArrivalsBy(now + latency);
+    unfreeze(this.system, latency);
     return null;
   }
 

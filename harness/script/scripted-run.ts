@@ -18,6 +18,7 @@ import { withPlan } from '../run/plan.js';
 import type { RunOptions, ScenarioRun } from '../check/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
 import { isTwin } from '../../engine/layout/twin-names.js';
+import { IO_TIMER, SystemCalls } from './system-calls.js';
 
 /** A latency much longer than the run, so that no message arrives unless the script delivers it. */
 const NEVER: Micros = 562_949_953_421_312;
@@ -106,6 +107,7 @@ export class StillRun {
    * @internal
    */
   readonly ownLatency: Distribution | undefined;
+  private readonly calls: SystemCalls;
   private clients = 0;
   private told = 0;
   /** The simulation time after the latest action. */
@@ -115,6 +117,7 @@ export class StillRun {
     this.scenario = standingStill(scenario);
     this.ownLatency = scenario.network?.latency;
     this.live = openRun(this.scenario, { ...options, trace: 'states', requireChecks: true });
+    this.calls = new SystemCalls(this.simulation, scenario.protocol);
     this.simulation.goTo({ time: 0 });
   }
 
@@ -160,7 +163,7 @@ export class StillRun {
    */
   do(action: HandAction): void {
     this.simulation.intervene(action);
-    this.wait(INSTANT);
+    this.pass(INSTANT);
     if (!nodeKindOf(this.scenario.protocol).declaresMessages) this.deliverPacketsOfClients();
   }
 
@@ -171,12 +174,35 @@ export class StillRun {
       const next = this.messages().find(({ from, to }) => !nodes.includes(from) || !nodes.includes(to));
       if (next === undefined) return;
       simulation.intervene({ do: 'deliver', message: next.name });
-      this.wait(INSTANT);
+      this.pass(INSTANT);
     }
   }
 
   /** Advances simulation time by `time` microseconds, for disks and waiting clients. The nodes' clocks do not move. */
   wait(time: Micros): void {
+    const { simulation, calls } = this;
+    if (simulation.system.os === null) return this.pass(time);
+    const end = simulation.now + time;
+    while (simulation.ending === null) {
+      const { now } = simulation;
+      const pending = calls.pending();
+      const [first] = pending;
+      const isDue = first !== undefined && first.left <= 0 && now <= end;
+      if (isDue) this.do({ do: 'timeout', node: first.node, timer: IO_TIMER, key: first.key });
+      else if (now >= end) return;
+      else this.pass(Math.min(end - now, first?.left ?? Infinity, this.timeToNextEvent()));
+      calls.noteWait(pending, simulation.now - now);
+    }
+  }
+
+  /** Any event, such as the opening of a connection, may make a program begin a system call. */
+  private timeToNextEvent(): Micros {
+    const { now } = this.simulation;
+    const times = this.simulation.pendingEvents().map(({ time }) => time ?? Infinity);
+    return Math.min(...times.filter((time) => time > now)) - now;
+  }
+
+  private pass(time: Micros): void {
     this.simulation.goTo({ time: this.simulation.now + time });
     this.reached = this.simulation.now;
   }

@@ -1,0 +1,28 @@
+import type { System } from '../system.js';
+import { US_PER_MS, type Micros } from '../time.js';
+import { messagesInFlight } from './messages-in-flight.js';
+
+const LATENCY_AFTER_SCRIPT: Micros = 10 * US_PER_MS;
+
+/** Lets manual clocks run by themselves. All messages, including those in flight, then arrive within `latency`. */
+export function unfreeze(system: System, latency: Micros): void {
+  const { clocks, network, queue, pending, now } = system.kernel;
+  system.timers.leaveManualClocks();
+  clocks.startRunning(now);
+  network.links.addRule({ rule: { latency: { constant: latency } } });
+  for (const { entry, time } of messagesInFlight(system)) {
+    if (entry !== null && time !== null) queue.push(Math.min(time, now + latency), pending.detach(entry));
+  }
+  network.links.expectArrivalsBy(now + latency);
+}
+
+/**
+ * Ends the standstill of a script before programs must recover, answer final reads or finish their calls. Nobody advances
+ * their clocks or delivers their messages from then on, so correct code would seem to hang.
+ */
+export function unfreezePrograms(system: System): void {
+  const { clocks, held, nodes, now } = system.kernel;
+  if (system.os === null || !clocks.areManual) return;
+  for (let node = 0; node < nodes.count; node++) held.holdOwnMessages(node, now);
+  unfreeze(system, LATENCY_AFTER_SCRIPT);
+}

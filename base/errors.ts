@@ -121,8 +121,9 @@ export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new InternalError(message);
 }
 
-/** Ends an error about code that is not allowed in a handler, but is allowed in a program. */
-export const RUNTIME_ADVICE = 'to run ordinary JavaScript, use splitbrain/runtime: see docs/guides/programs.md';
+/** Ends an error about code that is not allowed in a handler, but is allowed in a library. */
+export const RUNTIME_ADVICE =
+  'for code with classes and promises, start from `splitbrain new library`: see docs/guides/libraries.md';
 
 /** Calls protocol code for a record. It returns undefined if that code fails: a run must not fail because it is recorded. */
 export function unlessProtocolFails<T>(read: () => T): T | undefined {

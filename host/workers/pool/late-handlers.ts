@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { asProtocolFault } from '../../../base/errors.js';
+import { asProtocolFault, ProtocolFault, RUNTIME_ADVICE } from '../../../base/errors.js';
 
 /**
  * Errors from asynchronous code that a handler started without returning its promise, as in `void later()`. A run never
@@ -34,5 +34,7 @@ export async function awaitLateHandlers(): Promise<void> {
   const [error] = late.splice(0);
   if (error === undefined) return;
   const fault = asProtocolFault(error, 'code that kept running after its handler had returned');
-  throw new LateHandler(fault instanceof Error ? fault.message : String(fault));
+  const message = fault instanceof Error ? fault.message : String(fault);
+  // The engine's own errors have the advice already.
+  throw new LateHandler(error instanceof ProtocolFault ? message : `${message}; ${RUNTIME_ADVICE}`);
 }

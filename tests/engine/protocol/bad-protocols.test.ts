@@ -101,7 +101,7 @@ describe('a handler', () => {
     expect(violationOf(late)).toMatchObject({
       property: 'no-waiting',
       message:
-        "probe's onTimer.act at n2 returned a promise; handlers must be synchronous and return nothing; to run ordinary JavaScript, use splitbrain/runtime: see docs/guides/programs.md (in probe's onTimer.act at n2)",
+        "probe's onTimer.act at n2 returned a promise; handlers must be synchronous and return nothing; for code with classes and promises, start from `splitbrain new library`: see docs/guides/libraries.md (in probe's onTimer.act at n2)",
     });
     await new Promise((resolve) => setTimeout(resolve, 5));
     process.off('unhandledRejection', listener);

@@ -214,8 +214,16 @@ describe('misbehaving protocols', () => {
   });
 
   it.each([
-    ['uses its node', 'node.broadcast({ type: "Ping" });', /no-waiting a handler used its node after returning/],
-    ['throws', 'null.x;', /no-waiting code that kept running after its handler had returned threw TypeError/],
+    [
+      'uses its node',
+      'node.broadcast({ type: "Ping" });',
+      /no-waiting a handler used its node after returning.*new\s+library/s,
+    ],
+    [
+      'throws',
+      'null.x;',
+      /no-waiting code that kept running after its handler had returned threw TypeError.*new\s+library/s,
+    ],
   ])('that start asynchronous code which %s after the run', async (_, later, message) => {
     const change = { onMessage: `Promise.resolve().then(() => { ${later} });` };
     expect(await outcome(change)).toEqual([1, expect.stringMatching(message)]);

@@ -1,4 +1,5 @@
 export type { Decoder, DecoderBytes, DecoderContext, DecoderResult } from './decoder.js';
+export type { AdapterHooks, AdapterShape, AdapterStorage } from './javascript/adapter-hooks.js';
 export type {
   CallError,
   ConnectionHandlers,

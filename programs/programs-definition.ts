@@ -6,8 +6,19 @@ import type { MaelstromWorkload } from './services/maelstrom/workload-name.js';
 import type { LogPatterns } from './system/log-rules.js';
 import type { StatusRoute } from './system/roles/status-route.js';
 
-/** The shape that invariants see: a node's `volatile` state is what its program exposes, and `options` is its `env`. */
-export interface ProgramsShape<State extends object = Record<string, Plain>> {
+/** Without declared types, a session may send any request, and use its result as it likes. */
+// oxlint-disable-next-line typescript/no-explicit-any
+export type UntypedRequests = Record<string, { args: Plain; result: any }>;
+
+/**
+ * The shape that invariants and sessions see: a node's `volatile` state is what its program exposes, and `options` is
+ * its `env`.
+ */
+export interface ProgramsShape<
+  State extends object = Record<string, Plain>,
+  Requests extends object = UntypedRequests,
+> {
+  requests: Requests;
   volatile: Partial<State>;
   options: Record<string, string | number | boolean>;
 }
@@ -32,7 +43,10 @@ export interface ConvergenceOptions {
 }
 
 /** The argument of `definePrograms`. */
-export interface ProgramsDefinition<State extends object = Record<string, Plain>> {
+export interface ProgramsDefinition<
+  State extends object = Record<string, Plain>,
+  Requests extends object = UntypedRequests,
+> {
   /** The name that reports use for the system. Default `programs`. */
   readonly name?: string;
   /** The file to which paths are relative, normally `import.meta.url`. Default: the working directory. */
@@ -57,7 +71,7 @@ export interface ProgramsDefinition<State extends object = Record<string, Plain>
    * The requests that every node passes to `splitbrain.serve`. Other parts of a system can call them, and so can
    * clients if there is no `client` file.
    */
-  readonly requests?: readonly string[];
+  readonly requests?: readonly (keyof Requests & string)[];
   /**
    * Declares that the nodes run a protocol library, which gets its members and its transport from `ProgramHooks`. They
    * are then fuzzed like handlers, and may run with fewer members.

@@ -18,7 +18,7 @@ import { watchingGuessedRoles } from './guessed-roles.js';
 import { TIMER_NAMES } from './javascript/process/timers.js';
 import { ProgramSystem } from './program-system.js';
 import { ProgramTable } from './program-table.js';
-import type { ProgramsDefinition, ProgramsShape } from './programs-definition.js';
+import type { ProgramsDefinition, ProgramsShape, UntypedRequests } from './programs-definition.js';
 import type { RuntimeExtension } from './runtime-extension.js';
 import { maelstromKind } from './services/maelstrom/maelstrom-node.js';
 import { exitingWhenIdle, SETUP_NODE, simulateSetup } from './simulate-setup.js';
@@ -67,10 +67,10 @@ function libraryKind({ library }: ProgramsDefinition, table: ProgramTable): Part
  *
  * @throws UsageError if the definition is invalid, or names a program that does not exist or cannot be built
  */
-export function programsProtocol<State extends object>(
-  definition: ProgramsDefinition<State>,
+export function programsProtocol<State extends object, Requests extends object>(
+  definition: ProgramsDefinition<State, Requests>,
   extension: RuntimeExtension,
-): Protocol<ProgramsShape<State>> {
+): Protocol<ProgramsShape<State, Requests>> {
   const table = new ProgramTable(definition as ProgramsDefinition, extension);
   const { name = 'programs', messages = [], crashScope, marks } = definition;
   const { faultModel = table.all.every((one) => one.faultModel) ? table.all[0]?.faultModel : undefined } = definition;
@@ -137,7 +137,7 @@ export function programsProtocol<State extends object>(
     queueLength: ({ volatile: { queueLength } }: AnyNode) => (Number.isInteger(queueLength) ? queueLength : 0),
   };
   // The shape describes only what invariants see, so it does not list the handlers above.
-  return defineProtocol<ProgramsShape<State>>(protocol as never);
+  return defineProtocol<ProgramsShape<State, Requests>>(protocol as never);
 }
 
 function prepare(definition: ProgramsDefinition, table: ProgramTable, machine: Machine): void {
@@ -161,7 +161,7 @@ function prepare(definition: ProgramsDefinition, table: ProgramTable, machine: M
         new ProgramTable({ ...shared, programs: command }, extension).programOf(SETUP_NODE),
       );
       const programs = { [node]: server, [SETUP_NODE]: setup, ...Object.fromEntries(services) };
-      const protocol = programsProtocol(
+      const protocol = programsProtocol<ProgramsShape['volatile'], UntypedRequests>(
         {
           ...shared,
           programs,

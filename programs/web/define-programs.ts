@@ -3,7 +3,7 @@
 import type { Plain, Protocol } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { CheckingKind } from '../../harness/check/kinds/node-kind-checks.js';
-import type { ProgramsDefinition, ProgramsShape } from '../programs-definition.js';
+import type { ProgramsDefinition, ProgramsShape, UntypedRequests } from '../programs-definition.js';
 import { programsProtocol } from '../programs-protocol.js';
 import { mainRealmFactory } from '../../base/node/from-main-realm.js';
 import type { RuntimeExtension } from '../runtime-extension.js';
@@ -23,13 +23,16 @@ export const APPLICATIONS: RuntimeExtension = {
  * a JavaScript or TypeScript file with simulated time, randomness, sockets and files, or a Go or Rust program as
  * WebAssembly.
  *
+ * @typeParam State the state that the programs expose, for invariants
+ * @typeParam Requests the requests by name, each as `{ args, result }`, for a session
  * @throws UsageError if the definition is invalid, or names a program that does not exist or cannot be built
  */
-export function definePrograms<State extends object = Record<string, Plain>>(
-  definition: ProgramsDefinition<State>,
-): Protocol<ProgramsShape<State>> {
+export function definePrograms<State extends object = Record<string, Plain>, Requests extends object = UntypedRequests>(
+  definition: ProgramsDefinition<State, NoInfer<Requests>>,
+): Protocol<ProgramsShape<State, NoInfer<Requests>>> {
   const inMainRealm = mainRealmFactory('definePrograms') as typeof definePrograms | undefined;
-  const protocol = inMainRealm?.(definition) ?? programsProtocol(definition, APPLICATIONS);
+  const protocol =
+    inMainRealm?.<State, Requests>(definition) ?? programsProtocol<State, Requests>(definition, APPLICATIONS);
   // Checks stay in the caller's realm, with the engine.
   const nodeKind: CheckingKind = { ...nodeKindOf(protocol), checks: selfChecks };
   return Object.freeze({ ...protocol, nodeKind });

@@ -55,7 +55,7 @@ function warmSeed(checkout: string, file: string): number {
 function withTemplate<T>(variant: 'correct' | 'hanging', measure: (scenarioFile: string) => T): T {
   const folder = correctedTemplate(mkdtempSync(join(tmpdir(), 'splitbrain-bench-')));
   try {
-    const file = join(folder, 'raft.js');
+    const file = join(folder, 'raft.ts');
     const text = readFileSync(file, 'utf8');
     if (!text.includes(REJECTION)) throw new Error(`${file} does not contain ${REJECTION}`);
     if (variant === 'hanging') writeFileSync(file, text.replace(REJECTION, 'void reject'));

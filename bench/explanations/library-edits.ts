@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { newLibraryFiles } from '../../host/cli/templates/new-library.js';
+import { libraryScenario, newLibraryFiles } from '../../host/cli/templates/new-library.js';
 
 /** Replaces the first occurrence of an expression in a library. */
 export interface LibraryEdit {
@@ -10,7 +10,7 @@ export interface LibraryEdit {
 }
 
 function inRaft(right: string, wrong: string): LibraryEdit {
-  return { file: 'raft.js', right, wrong };
+  return { file: 'raft.ts', right, wrong };
 }
 
 /** Mistakes for the corrected Raft of `splitbrain new library`. Most omit a rule of the paper's Figure 2. */
@@ -34,11 +34,15 @@ export const TEMPLATE_EDITS: Readonly<Record<string, LibraryEdit>> = {
   'wins-as-follower': inRaft("this.role !== 'candidate'", '!this.votes'),
 };
 
-/** Writes the project of `splitbrain new library` without its bug, and returns the folder. */
+/**
+ * Writes the project of `splitbrain new library` without its bug, and returns the folder. It adds a `scenario.yaml`, as
+ * every measured library has.
+ */
 export function correctedTemplate(folder: string): string {
   const { right, wrong } = TEMPLATE_EDITS['acknowledges-before-storing']!;
   mkdirSync(folder, { recursive: true });
   for (const [name, text] of Object.entries(newLibraryFiles('library')))
     writeFileSync(join(folder, name), text.replace(wrong, right));
+  writeFileSync(join(folder, 'scenario.yaml'), libraryScenario('library', './adapter.ts'));
   return folder;
 }

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { newLibraryFiles } from '../../host/cli/templates/new-library.js';
 import { ONE_PROCESS } from '../host/api/vitest-flags.js';
@@ -100,23 +101,28 @@ describe('the guide to libraries', { timeout: TIMEOUT_MS }, () => {
   const page = 'docs/guides/libraries.md';
   const fences = fencesOf(page, tree.get(page)!);
   const shown = (file: string): string => fences.find(({ text }) => text.startsWith(`// ${file}\n`))!.text;
-  const testFile = 'my-raft/raft.test.ts';
+  const testFile = 'my-raft/my-raft.test.ts';
+  const starter = ['raft.ts', 'adapter.ts', 'scenario.ts'].map((file) => `my-raft/${file}`);
   beforeAll(() => {
     project.type('npx splitbrain new library my-raft');
     project.type('npx splitbrain new library notes --document');
-    project.write(testFile, shown(testFile));
   }, TIMEOUT_MS);
 
   it('has adapters and a test that compile as strict TypeScript', () => {
-    project.write('my-raft/adapter.ts', shown('my-raft/adapter.js'));
     project.write('notes/adapter.ts', shown('notes/adapter.js'));
-    const errors = project.typeErrors(['my-raft/adapter.ts', 'notes/adapter.ts', testFile]);
+    const errors = project.typeErrors([...starter, 'notes/adapter.ts', testFile]);
     expect([...errors.values()].flat()).toEqual([]);
   });
 
+  it('has types that reject the mistakes of an adapter and of a session', () => {
+    project.write('adapter-types.ts', readFileSync(new URL('adapter-types.txt', import.meta.url), 'utf8'));
+    expect(project.typeErrors(['adapter-types.ts']).get('adapter-types.ts')).toEqual([]);
+  });
+
   it('has a test that passes with the fixed library', () => {
-    const library = newLibraryFiles('my-raft')['raft.js']!;
-    project.write('my-raft/raft.js', library.replace('this.persist(prevIndex)', 'await $&'));
+    const library = newLibraryFiles('my-raft')['raft.ts']!;
+    project.write('my-raft/raft.ts', library.replace('this.persist(prevIndex)', 'await $&'));
+    project.write(testFile, shown(testFile).replace('testScenario(scenario)', 'testScenario(scenario, { seeds: 10 })'));
     const { status, output } = project.type(['npx vitest run', testFile, ...ONE_PROCESS].join(' '));
     expect(status, output).toBe(0);
   });

@@ -12,16 +12,21 @@ const text = readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8');
 const place = new Workplace();
 afterAll(() => place.remove());
 
-it.each(['adapter.js', 'scenario.yaml'])("shows the templates' %s", (name) => {
+it.each(['adapter.ts', 'scenario.ts', 'my-raft.test.ts'])("shows the library's %s", (name) => {
   expect(text).toContain(newLibraryFiles('my-raft')[name]);
+});
+
+it.each(['adapter.js', 'scenario.yaml'])("shows the document's %s", (name) => {
   expect(text).toContain(newDocumentFiles('notes')[name]);
 });
 
 /** The files that the page's diffs change, in their order. */
-const fixedFiles = ['my-raft/raft.js', 'notes/replica.js'];
+const fixedFiles = ['my-raft/raft.ts', 'notes/replica.js'];
 
 for (const fence of fencesOf(page, text)) {
-  if (fence.info !== 'diff') itMatchesShownOutput(fence, place);
+  const [, script] = /^# (\S+\.txt)\n/.exec(fence.text) ?? [];
+  if (script !== undefined) it('saves the script', () => void place.write(script, fence.text));
+  else if (fence.info !== 'diff') itMatchesShownOutput(fence, place);
   else
     it('applies the fix', () => {
       const file = fixedFiles.shift()!;
@@ -35,7 +40,7 @@ for (const fence of fencesOf(page, text)) {
 const reportOf = async (line: string) => JSON.parse((await place.run(`${line} --json`.split(' '))).stdout);
 
 it('lists the ready-made checks as checked for the fixed library', async () => {
-  const { checked } = await reportOf('fuzz my-raft/scenario.yaml --runs 2');
+  const { checked } = await reportOf('fuzz my-raft/scenario.ts --runs 2');
   expect(checked.map(({ check }) => check)).toEqual(
     expect.arrayContaining([
       'Election Safety',
@@ -49,12 +54,12 @@ it('lists the ready-made checks as checked for the fixed library', async () => {
 });
 
 it('classifies the fixed library as CP', async () => {
-  const { stdout } = await place.run(['cap', 'my-raft/scenario.yaml', '--seeds', '1']);
+  const { stdout } = await place.run(['cap', 'my-raft/scenario.ts', '--seeds', '1']);
   expect(stdout).toMatch(/my-raft.* CP\b/);
 });
 
 it('studies the fixed library beside the built-in Raft', async () => {
-  place.write('both.yaml', 'name: Two Rafts\nscenarios: [my-raft/scenario.yaml, raft/happy-path]\nseeds: 2\n');
+  place.write('both.yaml', 'name: Two Rafts\nscenarios: [my-raft/scenario.ts, raft/happy-path]\nseeds: 2\n');
   const { status, stdout } = await place.run(['study', 'both.yaml', '--out', 'both', '--full']);
   expect([status, stdout]).toEqual([0, expect.stringMatching(/my-raft.* 0 of 2[^]*raft\/happy-path.* 0 of 2/)]);
 });

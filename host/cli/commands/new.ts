@@ -35,7 +35,7 @@ const PROGRAMS = {
 } as const;
 
 const LIBRARIES = {
-  js: { files: newLibraryFiles, main: 'raft.js' },
+  ts: { files: newLibraryFiles, main: 'raft.ts' },
   go: { files: newGoLibraryFiles, main: 'raft/raft.go' },
   document: { files: newDocumentFiles, main: 'replica.js' },
 } as const;
@@ -111,7 +111,7 @@ async function create(
     case 'program':
       return newProgram(what ?? 'my-program', PROGRAMS[(flag ?? 'http') as keyof typeof PROGRAMS], terminal);
     case 'library':
-      return newProgram(what ?? 'my-library', LIBRARIES[(flag ?? 'js') as keyof typeof LIBRARIES], terminal);
+      return newProgram(what ?? 'my-library', LIBRARIES[(flag ?? 'ts') as keyof typeof LIBRARIES], terminal);
     case 'lesson':
       return newLesson(what ?? 'my-lesson', terminal);
     default:
@@ -136,10 +136,12 @@ function newProtocol(name: string, ignored: string | undefined, terminal: Termin
 
 function newProgram(name: string, template: ProgramTemplate, terminal: Terminal): void {
   checkName(name, name, 'a program');
-  writeFolder(name, template.files(name), terminal);
+  const files = template.files(name);
+  writeFolder(name, files, terminal);
+  const scenario = Object.keys(files).find((file) => file.startsWith('scenario.'));
   const install = template === PROGRAMS.postgres ? `\n  npm install --prefix ${name}` : '';
   terminal.out(
-    `\nNext, find, shrink and explain the bug in ${name}/${template.main}:${install}\n  npx splitbrain fuzz ${name}/scenario.yaml`,
+    `\nNext, find, shrink and explain the bug in ${name}/${template.main}:${install}\n  npx splitbrain fuzz ${name}/${scenario}`,
   );
 }
 

@@ -107,7 +107,7 @@ export const scenario = defineScenario({
 `;
 }
 
-const TEST_FILE = `import { testScenario } from 'splitbrain/vitest';
+export const TEST_FILE = `import { testScenario } from 'splitbrain/vitest';
 import { scenario } from './scenario.js';
 
 // Runs 100 seeds, each with different faults, and shrinks any failure.

@@ -115,10 +115,10 @@ describe('the report of a library', () => {
     });`;
 
   it('counts the confirmation that arrives while the leader waits for its disk, and shows the wrong reply', async () => {
-    const { 'adapter.js': adapter, 'raft.js': raft, 'package.json': manifest } = newLibraryFiles('test');
+    const { 'adapter.ts': adapter, 'raft.ts': raft, 'package.json': manifest } = newLibraryFiles('test');
     const { right, wrong } = TEMPLATE_EDITS['acknowledges-before-storing']!;
     const keepsWaiters = raft!.replace(wrong, right).replace(/for \(const \{ reject[^]*?clear\(\);/, '');
-    const files = { 'adapter.js': adapter!, 'raft.js': keepsWaiters, 'package.json': manifest! };
+    const files = { 'adapter.ts': adapter!, 'raft.ts': keepsWaiters, 'package.json': manifest! };
     const scenario = scenarioOf(files, { nodes: 3, define: { ...define, consensus: true } });
     const { suspects, story } = await checkedReport(scenario, storedRepro('keeps-waiters.json'));
     expect(suspects.map(({ says }) => says)).toEqual([

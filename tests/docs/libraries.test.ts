@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { newDocumentFiles } from '../../host/cli/templates/new-document.js';
-import { newLibraryFiles } from '../../host/cli/templates/new-library.js';
+import { libraryScenario, newLibraryFiles } from '../../host/cli/templates/new-library.js';
 import { Workplace } from '../host/cli/workplace.js';
 import { fencesOf } from '../tidy/repository.js';
 import { itMatchesShownOutput } from './shown-output.js';
@@ -54,7 +54,8 @@ it('lists the ready-made checks as checked for the fixed library', async () => {
 });
 
 it('classifies the fixed library as CP', async () => {
-  const { stdout } = await place.run(['cap', 'my-raft/scenario.ts', '--seeds', '1']);
+  place.write('my-raft/operations.yaml', libraryScenario('my-raft', './adapter.ts'));
+  const { stdout } = await place.run(['cap', 'my-raft/operations.yaml', '--seeds', '1']);
   expect(stdout).toMatch(/my-raft.* CP\b/);
 });
 

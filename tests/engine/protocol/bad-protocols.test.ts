@@ -257,7 +257,7 @@ describe('non-plain data', () => {
     [
       'volatile',
       'volatile',
-      /n2's volatile state must be plain data, but contains an instance of Entry at list\[0\]; .*splitbrain\/runtime/,
+      /n2's volatile state must be plain data, but contains an instance of Entry at list\[0\]; .*splitbrain new library/,
     ],
     ['durable', 'durable', /n2's durable state must be plain data, but contains an instance of Entry at log\[0\]/],
   ] as const)('in the %s state is detected at the end of the run', (_, half, message) => {

@@ -1,5 +1,6 @@
 import { invariant, type Invariant, type NodeView } from '../engine/index.js';
 import { isElectionRule, type ElectionRule } from '../engine/programs/election-rules.js';
+import { enforcedChecks } from './checked-inputs.js';
 import { sampleIn, singleVote, termOrder } from './election-checks.js';
 import type { ReplicatedLog } from './javascript/library/replicated-log.js';
 import { ProgramSystem } from './program-system.js';
@@ -97,12 +98,6 @@ export function consensusChecks(selected: ProgramsDefinition['consensus'] = fals
     if (isPolled && name === 'vote') return [];
     return isElectionRule(name) && enforced.includes('election') ? asWarning(name) : [];
   });
-}
-
-export function enforcedChecks(selected: NonNullable<ProgramsDefinition['consensus']>): readonly ConsensusCheck[] {
-  if (selected === 'strict') return CONSENSUS_CHECKS;
-  if (selected === true) return CONSENSUS_CHECKS.filter((name) => !isElectionRule(name));
-  return selected === false ? [] : selected;
 }
 
 /** Under the same name, turning a violation into a warning would count as a fix of its repro. */

@@ -1,8 +1,15 @@
 import type { Endpoint, EventId, PendingIndex } from '../kernel/numbers.js';
 import { PENDING } from '../events/events.js';
 import type { Plain } from '../protocol/shape.js';
-import type { System } from '../system.js';
+import type { Kernel } from '../kernel/kernel.js';
+import type { MessageSender } from '../network/message-sender.js';
 import type { Micros } from '../time.js';
+
+/** The parts of a `System` that hold messages. */
+export interface MessageHolders {
+  readonly kernel: Kernel;
+  readonly sender: MessageSender;
+}
 
 /** A message that was sent and has not been handled yet. */
 export interface MessageInFlight {
@@ -28,8 +35,8 @@ export interface MessageInFlight {
 /**
  * Lists all messages in flight: scheduled messages in order of arrival, then messages in inboxes, then held messages.
  */
-export function messagesInFlight({ kernel, nodes, sender }: System): MessageInFlight[] {
-  const { pending, types, queue } = kernel;
+export function messagesInFlight({ kernel, sender }: MessageHolders): MessageInFlight[] {
+  const { nodes, pending, types, queue } = kernel;
   const described = (
     ids: { from: Endpoint; to: Endpoint; type: number; message: number; ordinal: number },
     rest: Pick<MessageInFlight, 'body' | 'cause' | 'time' | 'entry'>,
@@ -58,7 +65,7 @@ export function messagesInFlight({ kernel, nodes, sender }: System): MessageInFl
 }
 
 /** True if the message's connection has been reset since it was sent. Such a message is dropped when it arrives. */
-export function isStale({ kernel }: System, { from, to, entry }: MessageInFlight): boolean {
+export function isStale({ kernel }: MessageHolders, { from, to, entry }: MessageInFlight): boolean {
   const epoch = entry === null || from === to ? 0 : kernel.pending.epochOf(entry);
   return epoch > 0 && epoch !== kernel.network.links.look(from, to).connection?.epoch;
 }

@@ -101,7 +101,7 @@ describe('a handler', () => {
     expect(violationOf(late)).toMatchObject({
       property: 'no-waiting',
       message:
-        "probe's onTimer.act at n2 returned a promise; handlers must be synchronous and return nothing; to run ordinary JavaScript, use splitbrain/runtime: see docs/guides/programs.md (in probe's onTimer.act at n2)",
+        "probe's onTimer.act at n2 returned a promise; handlers must be synchronous and return nothing; for code with classes and promises, start from `splitbrain new library`: see docs/guides/libraries.md (in probe's onTimer.act at n2)",
     });
     await new Promise((resolve) => setTimeout(resolve, 5));
     process.off('unhandledRejection', listener);
@@ -257,7 +257,7 @@ describe('non-plain data', () => {
     [
       'volatile',
       'volatile',
-      /n2's volatile state must be plain data, but contains an instance of Entry at list\[0\]; .*splitbrain\/runtime/,
+      /n2's volatile state must be plain data, but contains an instance of Entry at list\[0\]; .*splitbrain new library/,
     ],
     ['durable', 'durable', /n2's durable state must be plain data, but contains an instance of Entry at log\[0\]/],
   ] as const)('in the %s state is detected at the end of the run', (_, half, message) => {

@@ -59,10 +59,12 @@ export interface WrittenOut {
    */
   readonly uponFirstEvents: readonly Fault[];
   /**
-   * The nodes that are not interchangeable with others, either because one of the scenario's properties refers to them
-   * by name or because they have a unique role.
+   * The nodes that are not interchangeable with others, either because the scenario's properties or its clients'
+   * target refer to them by name, or because they have a unique role.
    */
   readonly special: readonly string[];
+  /** True if the scenario decides which nodes a client asks. Correct code may fail if a request goes elsewhere. */
+  readonly hasFixedTargets?: boolean;
   /** True for a run of `model: self`, whose few operations and triggers were chosen with care. */
   readonly isExperiment?: boolean;
   /** True if a plan without the clients' random workload would fail whatever the cause of this failure. */
@@ -91,7 +93,8 @@ export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOp
   const forCause = { ...options, ...optionsForCause(scenario, repro.property) };
   const run = executeRepro(scenario, repro, { ...forCause, choices: { revise }, trace: 'events' });
   const outcome = judgedOutcomeOf(scenario, repro, run, forCause);
-  const properties = JSON.stringify(scenario.properties ?? []);
+  const { target = 'leader' } = scenario.clients ?? {};
+  const naming = JSON.stringify([scenario.properties, target]);
   const values = Object.entries({ ...(scenario.protocol.options as object), ...run.scenario.options });
   const counts = values.filter(([name, value]) => typeof value === 'number' && COUNT_OPTION.test(name));
   const asked = [...(run.scenario.faults ?? []), ...(repro.faults ?? [])];
@@ -114,9 +117,10 @@ export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOp
     uponEvents: withOriginalTriggers(asked, run.result.struckFaults, run.result.trace!),
     uponFirstEvents: triggeredByFirstEvents(plan.faults!, run.result.trace!),
     special: [
-      ...nodesOf(run.scenario).filter((name) => needsAllNodes || properties.includes(JSON.stringify(name))),
+      ...nodesOf(run.scenario).filter((name) => needsAllNodes || naming.includes(JSON.stringify(name))),
       ...nodesWithUniqueRole(run.scenario, repro),
     ],
+    hasFixedTargets: target !== 'leader' && target !== 'random',
     needsWorkload,
     outcome,
     ...(outcome.cause !== null && !outcome.isLiveness && { past: causalPast(plan, run) }),

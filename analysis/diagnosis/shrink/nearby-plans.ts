@@ -12,7 +12,7 @@ import type { WrittenOut } from './explicit-plan.js';
  * Constraints on a random change to a plan. They specify which nodes must be kept, and which protocol options and
  * event-triggered faults the change may use.
  */
-export type Constraints = Pick<WrittenOut, 'special' | 'counts' | 'uponFirstEvents'>;
+export type Constraints = Pick<WrittenOut, 'special' | 'hasFixedTargets' | 'counts' | 'uponFirstEvents'>;
 
 /** Applies one random change to a plan. `draws` is a random number generator used only by this change. */
 type Change = (plan: RunPlan, draws: SeededDraws, constraints: Constraints) => RunPlan;
@@ -147,7 +147,9 @@ function moved(one: PlanEntry, draws: SeededDraws): PlanEntry {
 }
 
 /** Swaps two random nodes in one fault or operation. In a composed system, they belong to the same copy. */
-function retargeted(one: PlanEntry, plan: RunPlan, draws: SeededDraws, { special }: Constraints): PlanEntry {
+function retargeted(one: PlanEntry, plan: RunPlan, draws: SeededDraws, constraints: Constraints): PlanEntry {
+  const { special, hasFixedTargets } = constraints;
+  if (hasFixedTargets === true && 'request' in one) return one;
   const groups = nodeGroupsOf(plan).map((nodes) => nodes.filter((name) => !special.includes(name)));
   const named = JSON.stringify(one);
   const names = groups.find((nodes) => nodes.some((node) => named.includes(JSON.stringify(node)))) ?? groups[0]!;

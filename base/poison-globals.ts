@@ -38,8 +38,8 @@ export function realTimerFault(name: string): ProtocolFault {
   );
 }
 
-const REMEDIES = {
-  clock: 'use node.wall() or node.monotonic()',
+export const REMEDIES = {
+  clock: 'use node.wall() or node.monotonic(), which count microseconds',
   random: 'use node.random',
   locale:
     "it depends on the machine's locale or time zone, so compare strings with < and >, and use the UTC methods of Date",
@@ -73,12 +73,18 @@ export type PoisonProperty = (owner: object, name: string, poisoned: PropertyDes
  * Runs a synchronous `action` with the sources of nondeterminism that Node and browsers share replaced by stubs that throw.
  *
  * @param poisonMore replaces those of one platform
+ * @param spared properties that keep their values
  */
-export function withPoisonedBuiltIns<T>(action: () => T, poisonMore?: (poison: PoisonProperty) => void): T {
+export function withPoisonedBuiltIns<T>(
+  action: () => T,
+  poisonMore?: (poison: PoisonProperty) => void,
+  spared: readonly Pick<AmbientSource, 'owner' | 'key'>[] = [],
+): T {
   const restore: (() => void)[] = [];
   const poison: PoisonProperty = (owner, name, poisoned) => {
     const old = Object.getOwnPropertyDescriptor(owner, name);
     if (!(name in owner) || old?.configurable === false) return;
+    if (spared.some((property) => property.owner === owner && property.key === name)) return;
     Object.defineProperty(owner, name, { ...poisoned, configurable: true });
     // The global object of a browser's worker inherits most of its properties.
     restore.unshift(() => (old ? Object.defineProperty(owner, name, old) : Reflect.deleteProperty(owner, name)));

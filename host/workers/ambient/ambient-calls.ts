@@ -2,7 +2,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { ambientSourcesOf, type AmbientSource } from '../../../base/ambient-sources.js';
 import { ambientWatch, setAmbientWatch, type AmbientWatch } from '../../../base/ambient-watch.js';
 import { UsageError } from '../../../base/errors.js';
-import { realTimerFault } from '../../../base/poison-globals.js';
+import { realTimerFault, REMEDIES } from '../../../base/poison-globals.js';
 import { formatFrame, framesOf, isInPackage } from '../../../base/stack-frames.js';
 import { locateFrame } from '../../input/loading/user-sources.js';
 import { PROGRAM_KEYS, SHARED } from '../pool/jobs.js';
@@ -20,7 +20,6 @@ export interface WatchOptions extends Pick<AmbientWatch, 'services'> {
   readonly printsAtOnce?: boolean;
 }
 
-const ADVICE = { clock: 'use node.wall() or node.monotonic()', random: 'use node.random' } as const;
 /** The most lines that are tried one by one, to find those whose readings change a run. */
 const TRIED_LINES_MAX = 8;
 
@@ -60,7 +59,7 @@ class ReadingWatch implements AmbientWatch {
   readonly services: AmbientWatch['services'];
   private readonly warned = new Set<string>();
   /** Set while a run is repeated. */
-  private fakesFor: ((source: AmbientSource, call: Call) => FakeReadings) | undefined;
+  private fake: ((source: AmbientSource, call: Call) => unknown) | undefined;
 
   constructor(private readonly options: WatchOptions) {
     this.services = options.services;
@@ -72,12 +71,12 @@ class ReadingWatch implements AmbientWatch {
     if (call.isConstruction && call.given.length > 0) return call.proceed();
     if (isSessionRunning()) throw sessionError(source, call);
     if (kind === 'timer') throw call.thrownAtCaller(realTimerFault(name));
-    if (this.fakesFor !== undefined) return this.fakesFor(source, call).answer(name, call);
+    if (this.fake !== undefined) return this.fake(source, call);
     this.readings++;
     if (!this.warned.has(name)) {
       this.warned.add(name);
       this.options.warn?.(
-        `protocol code calls ${describe(source, call)}, so the same seed may not give the same run; ${ADVICE[kind]}`,
+        `protocol code calls ${describe(source, call)}, so the same seed may not give the same run; ${REMEDIES[kind]}`,
       );
     }
     return call.proceed();
@@ -86,11 +85,15 @@ class ReadingWatch implements AmbientWatch {
   callsThatChange(digestOf: () => string): string[] {
     const digestWith = (paceOf: (source: AmbientSource, call: Call) => Pace): string => {
       const fakes = { calm: new FakeReadings('calm'), wild: new FakeReadings('wild') };
-      this.fakesFor = (source, call) => fakes[paceOf(source, call)];
+      this.fake = (source, call) => {
+        // The calm readings always advance, so that a wild line does not shift those of the other lines.
+        const calm = fakes.calm.answer(source.name, call);
+        return paceOf(source, call) === 'calm' ? calm : fakes.wild.answer(source.name, call);
+      };
       try {
         return digestOf();
       } finally {
-        this.fakesFor = undefined;
+        this.fake = undefined;
       }
     };
     const calm = digestWith(() => 'calm');
@@ -120,7 +123,7 @@ function sessionError(source: AmbientSource, call: Call): UsageError {
 }
 
 function withAdvice(source: AmbientSource, call: Call): string {
-  return `${describe(source, call)}; ${ADVICE[source.kind === 'random' ? 'random' : 'clock']}`;
+  return `${describe(source, call)}; ${REMEDIES[source.kind === 'random' ? 'random' : 'clock']}`;
 }
 
 /** Names a call with its line. If a package has made the call, that is the line which has called the package. */

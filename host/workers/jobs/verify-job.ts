@@ -13,7 +13,15 @@ import { formatFrame } from '../../../base/stack-frames.js';
 import { changesBetween, valueAt } from '../../../engine/trace/changes.js';
 import { inMacrotask } from '../../../base/node/macrotask.js';
 import { applySettings } from '../../input/loading/apply-settings.js';
-import { verifyInstances, verifyScenario, type Difference } from '../../../analysis/search/fuzz/verify.js';
+import { ambientWatch } from '../../../base/ambient-watch.js';
+import { DETERMINISM } from '../../../harness/verdict/unrepeated.js';
+import {
+  verifyInstances,
+  verifyScenario,
+  type Difference,
+  type Poison,
+  type VerifyResult,
+} from '../../../analysis/search/fuzz/verify.js';
 import type { LoadScenario } from '../../input/loading/load.js';
 import { locateFrame } from '../../input/loading/user-sources.js';
 import type { Job, JobResults } from '../pool/jobs.js';
@@ -40,7 +48,7 @@ export async function executeVerify(
   const { locate: _, ...services } = host;
   const options = { host: services, ...(job.bug === undefined ? {} : { bug: job.bug }) };
   const { digest, events, difference, findings, violation, setupFailure, exhausted, coverage } = await inMacrotask(() =>
-    verifyScenario(scenario, job.seed, withPoisonedGlobals, options),
+    withHarmlessReadings((poison) => verifyScenario(scenario, job.seed, poison, options)),
   );
   const finding = findings[0];
   const undecided = setupFailure ?? exhausted;
@@ -70,7 +78,19 @@ export async function executeVerify(
     : { ...report, same: false, difference: `state is kept outside the nodes: ${outside}` };
 }
 
-function describeFinding({ message, time = 0, stack: [frame] = [] }: Violation): string {
+/** A real clock or random number breaks the rules only if it changes the run, which one that is only logged does not. */
+function withHarmlessReadings(verify: (poison: Poison) => VerifyResult): VerifyResult {
+  const strict = verify(withPoisonedGlobals);
+  const watch = ambientWatch();
+  if (watch === undefined || strict.findings[0]?.property !== DETERMINISM) return strict;
+  const calls = watch.callsThatChange(() => verify((body) => body()).digest);
+  if (calls.length === 0) return verify((body) => withPoisonedGlobals(body, true));
+  const message = `the run is not deterministic: it changes with the result of ${calls.join(', and of ')}`;
+  return { ...strict, findings: [{ kind: 'determinism', property: DETERMINISM, message }] };
+}
+
+function describeFinding({ message, time, stack: [frame] = [] }: Violation): string {
+  if (time === undefined) return message;
   const where = frame === undefined ? '' : `, ${formatFrame(locateFrame(frame))}`;
   return `${message} (at ${formatDuration(time)})${where}`;
 }

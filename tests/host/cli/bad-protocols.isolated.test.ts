@@ -93,12 +93,12 @@ describe('misbehaving protocols', () => {
     [
       'ambient randomness',
       { onMessage: 'node.durable.seen += Math.random();' },
-      /Math\.random is not deterministic.*onMessage\.Ping/,
+      /not deterministic: it changes with the result of Math\.random at Ping \(\S+:\d+:\d+\)/,
     ],
     [
       'the real clock',
       { onMessage: 'node.durable.seen = Date.now();' },
-      /Date\.now is not deterministic.*onMessage\.Ping/,
+      /not deterministic: it changes with the result of Date\.now at Ping \(\S+:\d+:\d+\)/,
     ],
     [
       'the process id',
@@ -137,6 +137,21 @@ describe('misbehaving protocols', () => {
     ],
   ])('are caught by verify: %s', async (_, change, message) => {
     expect(await outcome(change, ['verify', '--seeds', '1'])).toEqual([1, expect.stringMatching(message)]);
+  });
+
+  const LOGS = 'console.log(new Date(), performance.now(), process.hrtime(), Math.random(), crypto.randomUUID());';
+
+  it('do not include a handler that only logs real times and random values', async () => {
+    expect(await outcome({ onMessage: LOGS }, ['verify', '--seeds', '1'])).toEqual([
+      0,
+      expect.stringContaining('identical'),
+    ]);
+  });
+
+  it('are not blamed for the readings that they only log', async () => {
+    const onMessage = `${LOGS} node.durable.seen = Date.now();`;
+    const [status, text] = await outcome({ onMessage }, ['verify', '--seeds', '1']);
+    expect([status, String(text).match(/(?<=of )\S+( Date\(\))?(?= at)/g)]).toEqual([1, ['Date.now']]);
   });
 
   it('do not include a handler that modifies its message', async () => {

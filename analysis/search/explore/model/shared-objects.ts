@@ -17,6 +17,7 @@ interface Origin {
 }
 
 const COPY_ADVICE = 'store a copy made with clone';
+const KEY_ADVICE = `keep it in one place and its key in the other, or if they need not change together, ${COPY_ADVICE}`;
 
 /**
  * Detects states that are more than their contents. Exploration treats a state as a value, whereas the engine lets
@@ -89,7 +90,7 @@ export class SharedObjects {
     for (const object of modified) {
       if (present.has(object) || this.latest.repeated.has(object)) {
         const paths = pathsTo(object, before).slice(0, 2).join(' and ');
-        this.problem ??= `${paths} of ${before.id} are the same object, which a handler modifies; ${COPY_ADVICE}`;
+        this.problem ??= `${paths} of ${before.id} are the same object, which a handler modifies; ${KEY_ADVICE}`;
       }
       const origin = this.origins.get(object);
       if (origin !== undefined && origin.modifiedAt === undefined) {

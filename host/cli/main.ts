@@ -4,7 +4,7 @@ import { UsageError } from '../../base/errors.js';
 import { withSourceLocations } from '../input/loading/source-locations.js';
 import { activeLoader } from '../workers/code-cache/active-loader.js';
 import { removePasswordFromEnvironment, urlMask, withoutPasswords } from '../workers/passwords.js';
-import { secretMask } from '../workers/secret-settings.js';
+import { terminalMask, type Mask } from '../workers/secret-settings.js';
 import { RunawayHandler } from '../workers/pool/executor.js';
 import { isDebugged } from '../workers/pool/is-debugged.js';
 import { WorkerPool } from '../workers/pool/pool.js';
@@ -93,8 +93,8 @@ export async function execute(argv: readonly string[], context: CommandContext):
 /** Masks the arguments' secrets in all output, except for the file that `export` prints, which must stay usable. */
 function masking(terminal: Terminal, argv: readonly string[]): Terminal {
   const maskUrls = urlMask(argv);
-  const maskSettings = secretMask(settingsAmong(argv));
-  const mask = (text: string): string => maskSettings(maskUrls(text));
+  const maskSettings = settingsMask(argv);
+  const mask = (text: string): string => maskUrls(maskSettings(text));
   return {
     ...terminal,
     out: (text) => terminal.out(argv[0] === 'export' ? text : mask(text)),
@@ -103,10 +103,17 @@ function masking(terminal: Terminal, argv: readonly string[]): Terminal {
   };
 }
 
-/** Returns the arguments of the form `key=value`. They are read before the parser runs, whose errors may quote them. */
-function settingsAmong(argv: readonly string[]): Record<string, string> {
-  const matches = argv.map((word) => /^(?:--set=)?([^=]+)=(.*)$/s.exec(word)).filter((match) => match !== null);
-  return Object.fromEntries(matches.map(([, key = '', value = '']) => [key, value]));
+/** Reads the arguments of the form `key=value` before the parser runs, whose errors may quote them. */
+function settingsMask(argv: readonly string[]): Mask {
+  const settings: Record<string, string> = {};
+  const varied: Record<string, string[]> = {};
+  for (const [i, word] of argv.entries()) {
+    const [, flag = argv[i - 1], key, text = ''] = /^(?:(--set|--vary)=)?([^=]+)=(.*)$/s.exec(word) ?? [];
+    if (key === undefined) continue;
+    if (flag === '--vary' && !/^[[{]/.test(text)) varied[key] = text.split(',').map((value) => value.trim());
+    else settings[key] = text;
+  }
+  return terminalMask(settings, varied);
 }
 
 /** Masks the passwords that an error may quote from the arguments or from splitbrain's environment variables. */

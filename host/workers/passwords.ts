@@ -65,12 +65,12 @@ export function refusePasswordIn(url: string): void {
  * Returns a function that masks the credentials of Redis URLs, and of any URL in `words`. It changes a text only inside
  * such a URL, so it is safe for results: the password `ok` cannot damage a verdict.
  */
-export function urlMask(words: readonly string[]): (text: string) => string {
+export function urlMask(words: readonly string[], mask = MASK): (text: string) => string {
   const known = URL_CREDENTIALS.flatMap(({ form, within }) =>
     words.flatMap((word) => spellingsOf(form.exec(word)?.[1])).map((one) => within(patternOf(one))),
   );
   const pattern = new RegExp([...known, ANY_REDIS_CREDENTIALS].join('|'), 'gi');
-  return (text) => text.replace(pattern, MASK);
+  return (text) => text.replace(pattern, mask);
 }
 
 /**

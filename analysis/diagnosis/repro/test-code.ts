@@ -27,49 +27,8 @@ interface TestCall {
   readonly testOptions: readonly string[];
 }
 
-/** Marks the place of a secret while a test is formatted. */
-const SECRET = 'secret in ';
-
-/**
- * Generates a vitest regression test from a repro. The test fails until the bug is fixed.
- *
- * @param secrets the paths of the settings that the test must read from the environment
- */
-export function testCode(
-  repro: Repro,
-  code: ScenarioCode = fromCatalogue(repro.scenario, true),
-  secrets: readonly string[] = [],
-): string {
-  if (secrets.length === 0) return writtenTest(repro, code);
-  const placeholders = Object.fromEntries(secrets.map((path) => [path, `${SECRET}${variableFor(path)}`]));
-  const before = [code.before, ...secrets.map(readingCode)].join('\n');
-  const planned = secrets.reduce(withPlaceholder, repro);
-  const text = writtenTest({ ...planned, settings: { ...repro.settings, ...placeholders } }, { ...code, before });
-  return text.replaceAll(new RegExp(`'${SECRET}(\\w+)'`, 'g'), '$1');
-}
-
-/** An explicit plan repeats the options, and so the value of a setting such as `options.db`. */
-function withPlaceholder(repro: Repro, path: string): Repro {
-  const { plan } = repro;
-  const option = /^options\.([^.]+)$/.exec(path)?.[1];
-  if (option === undefined || plan?.options?.[option] === undefined) return repro;
-  return { ...repro, plan: { ...plan, options: { ...plan.options, [option]: `${SECRET}${variableFor(path)}` } } };
-}
-
-function variableFor(path: string): string {
-  return path
-    .replace(/^env\./, '')
-    .replaceAll(/\W/g, '_')
-    .toUpperCase();
-}
-
-function readingCode(path: string): string {
-  const name = variableFor(path);
-  const message = quoted(`set the environment variable ${name} to the value of ${path}`);
-  return `const ${name} = process.env['${name}'];\nif (${name} === undefined) throw new Error(${message});\n`;
-}
-
-function writtenTest(repro: Repro, code: ScenarioCode): string {
+/** Generates a vitest regression test from a repro. The test fails until the bug is fixed. */
+export function testCode(repro: Repro, code: ScenarioCode = fromCatalogue(repro.scenario, true)): string {
   const { format: _, version: __, scenario, file: ___, digest: ____, recordedWith: _____, ...run } = repro;
   const hasPrograms = code.needsMacrotask === true;
   const call = repro.property === undefined ? singleRunCall(run, hasPrograms) : searchCall(run);

@@ -75,7 +75,7 @@ export function addCap(program: Command, context: CommandContext, done: (code: E
       const { answers, reports, listing } = await measureStores(names, seeds, flags, options, printOpening);
       if (flags.html !== undefined) {
         const { capPage } = await import('../../../analysis/report/html/pages/cap-page.js');
-        writeOutput(flags.html, [secretMask(flags.set)(capPage(reports, answers))], { kind: 'cap page' });
+        writeOutput(flags.html, [secretMask(flags.set, flags.vary)(capPage(reports, answers))], { kind: 'cap page' });
       }
       if (flags.json === true) terminal.out(JSON.stringify(listing, null, 2));
       else if (flags.brief !== true || !listing.control)

@@ -7,6 +7,7 @@ import { configurationsOf, measureCapacity, type Variations } from '../../tasks/
 import { extensionOf } from '../../input/files/files.js';
 import { checkOutputs } from '../../output/check-outputs.js';
 import { writeOutput } from '../../output/write-output.js';
+import { secretMask, withMaskedStrings } from '../../workers/secret-settings.js';
 import { pngOf } from '../../input/files/png.js';
 import { runTask } from '../../tasks/task.js';
 import type { CapacityReport } from '../../../analysis/report/json/capacity-report.js';
@@ -68,7 +69,7 @@ export function addCapacity(program: Command, context: CommandContext, done: (co
       );
       terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : capacityScreen(report, terminal));
       if (plot !== undefined) {
-        await writePlot(plot, report);
+        await writePlot(plot, withMaskedStrings(report, secretMask(set, vary)));
         terminal.err(`wrote ${plot}`);
       }
       const limits = report.configurations.flatMap(({ withFault }) => [withFault.holdsAt, withFault.failsAt]);

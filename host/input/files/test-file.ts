@@ -3,18 +3,13 @@ import { UsageError } from '../../../base/errors.js';
 import { isComposed } from '../../../engine/layout/parts-of.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
-import {
-  fromCatalogue,
-  loadingCode,
-  testCode,
-  type ScenarioCode,
-} from '../../../analysis/diagnosis/repro/test-code.js';
+import { fromCatalogue, loadingCode, type ScenarioCode } from '../../../analysis/diagnosis/repro/test-code.js';
 import { quoted } from '../../../analysis/diagnosis/repro/typescript-text.js';
 import { ANSWER_EXPORT } from '../../../teaching/exercises/own-instances.js';
-import { secretMask, secretSettings } from '../../workers/secret-settings.js';
 import { loadScenario } from '../loading/load.js';
 import { loadScenarioOf } from '../loading/loaded-scenarios.js';
 import { extensionOf, isCodeFile, storedPath } from './files.js';
+import { testCodeWithoutSecrets } from './test-variables.js';
 import { writeOutput } from '../../output/write-output.js';
 import { relativePath } from '../../../base/node/native-paths.js';
 
@@ -37,15 +32,12 @@ export async function writeTest(file: string, repro: Repro): Promise<void> {
 /** @param file the path of the test; a user's scenario is imported relative to it */
 export async function testFileOf(repro: Repro, file: string): Promise<string> {
   const isTyped = /\.[cm]?tsx?$/.test(file);
-  const code = testCode(
+  return testCodeWithoutSecrets(
     repro,
     repro.file === undefined
       ? fromCatalogue(repro.scenario, isTyped)
       : await fromFile(repro, storedPath(repro.file), file, isTyped),
-    secretSettings(repro.settings),
   );
-  // The run may repeat a secret elsewhere, such as in the arguments of a request.
-  return secretMask(repro.settings)(code);
 }
 
 /** A scenario in code is imported, so that the test runner watches its files and applies mocks to them. */

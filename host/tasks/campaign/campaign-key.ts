@@ -1,11 +1,15 @@
+import { hash } from 'node:crypto';
 import { extname } from 'node:path';
 import { isEarlier, RUNTIME_VERSION } from '../../../harness/stored/runtime-version.js';
 import { VERSION } from '../../../harness/version.js';
 import { codeVersion } from '../../input/loading/code-version.js';
 import type { Settings } from '../../../harness/index.js';
 import type { SignedFailure } from '../../../analysis/diagnosis/causes/signature.js';
-import { secretMask } from '../../workers/secret-settings.js';
+import { secretMask, terminalMask } from '../../workers/secret-settings.js';
 import { namePart } from './repro-files.js';
+
+/** These are too few to confirm a guess of a long value. */
+const CHECKSUM_DIGITS = 4;
 
 /** All the inputs that determine the results of a campaign. A campaign can be resumed only if its key is unchanged. */
 export interface CampaignKey {
@@ -53,8 +57,13 @@ export function campaignKey(
 
 /** Returns the prefix of a campaign's file names. */
 export function campaignName({ scenario, bug, settings }: CampaignKey): string {
-  const changed = Object.entries(settings).map(([key, value]) => secretMask(settings)(`${key}=${value}`));
-  return namePart([scenario, ...(bug === undefined ? [] : [bug]), ...changed].join('-')).replace(/^-+|-+$/g, '');
+  const changed = Object.entries(settings).map((pair) => pair.join('='));
+  const masked = changed.map(secretMask(settings));
+  const printed = changed.map(terminalMask(settings)).join();
+  // A value that is masked only for its length may select a mode, whose campaign needs files of its own.
+  const checksum = printed === masked.join() ? [] : [hash('sha256', printed).slice(0, CHECKSUM_DIGITS)];
+  const words = [scenario, ...(bug === undefined ? [] : [bug]), ...masked, ...checksum];
+  return namePart(words.join('-')).replace(/^-+|-+$/g, '');
 }
 
 /** Formats a shard as `2/4`. */

@@ -1,6 +1,7 @@
 import { UsageError } from '../../../base/errors.js';
 import type { Settings } from '../../../harness/index.js';
 import type { CapacityReport } from '../../../analysis/report/json/capacity-report.js';
+import { terminalMask } from '../../workers/secret-settings.js';
 import { mapInParallel, type Task } from '../task.js';
 import { LoadSearch, roundRate } from './load-search.js';
 
@@ -22,9 +23,10 @@ export function configurationsOf(scenarios: readonly string[], set: Settings, va
   let combinations: Settings[] = [{}];
   for (const [key, values] of Object.entries(vary))
     combinations = combinations.flatMap((before) => values.map((value) => ({ ...before, [key]: value })));
+  const mask = terminalMask(set, vary);
   return scenarios.flatMap((scenario) =>
     combinations.map((own) => {
-      const words = Object.entries(own).map((pair) => pair.join('='));
+      const words = Object.entries(own).map((pair) => mask(pair.join('=')));
       const label = (scenarios.length > 1 || words.length === 0 ? [scenario, ...words] : words).join(' ');
       return { label, scenario, settings: { ...set, ...own } };
     }),

@@ -85,6 +85,12 @@ export class StoreMeasurement implements Measurement {
   }
 }
 
+/** The settings of one row, and the words that label it. */
+interface Variant {
+  readonly settings: Settings;
+  readonly words: readonly string[];
+}
+
 /** A user's scenario, or that of a built-in protocol which is no store, takes a single job. */
 export class ScenarioMeasurement implements Measurement {
   readonly name: string;
@@ -93,7 +99,7 @@ export class ScenarioMeasurement implements Measurement {
 
   constructor(
     private readonly subject: string | CapProtocol,
-    private readonly settings: Settings,
+    private readonly variant: Variant,
     private readonly seeds: readonly string[],
     private readonly executor: Executor,
   ) {
@@ -106,8 +112,8 @@ export class ScenarioMeasurement implements Measurement {
   }
 
   private async measure(): Promise<CapReport> {
-    const { subject, settings, seeds, executor } = this;
-    const words = Object.entries(settings).map(([key, value]) => `${key.replace(/^(env|options)\./, '')}=${value}`);
+    const { subject, seeds, executor } = this;
+    const { settings, words } = this.variant;
     if (typeof subject === 'string') {
       const report = await executor.submit({ kind: 'cap-scenario', target: subject, settings, seeds });
       return { ...report, configuration: words.join(' ') || report.configuration };

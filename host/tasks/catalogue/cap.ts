@@ -8,6 +8,7 @@ import { hasMinority } from '../../../scenarios/cap/cuts.js';
 import { capProtocols, CORE_PROTOCOLS } from '../../../scenarios/cap/protocols.js';
 import { nearest } from '../../../harness/nearest.js';
 import type { Settings } from '../../../harness/index.js';
+import { terminalMask } from '../../workers/secret-settings.js';
 import { configurationsOf, type Variations } from '../capacity/measure-capacity.js';
 import type { Executor } from '../../workers/pool/executor.js';
 import { mapInParallel, runTask, type TaskOptions } from '../task.js';
@@ -89,11 +90,13 @@ function chosenMeasurements(
   const hasSettings = Object.keys({ ...set, ...vary }).length > 0;
   checkNames(names, hasSettings, bug);
   const isChosen = (name: string): boolean => names.length === 0 || names.includes(name);
-  const variants = configurationsOf([''], { ...set, ...(bug !== undefined && { bug }) }, vary).map(
-    ({ settings }) => settings,
-  );
+  const mask = terminalMask(set, vary);
+  const variants = configurationsOf([''], { ...set, ...(bug !== undefined && { bug }) }, vary).map(({ settings }) => ({
+    settings,
+    words: Object.entries(settings).map((pair) => mask(pair.join('=')).replace(/^(env|options)\./, '')),
+  }));
   const scenarios = [...new Set(names.filter(isScenario))].flatMap((name) =>
-    variants.map((settings) => new ScenarioMeasurement(name, settings, seeds, executor)),
+    variants.map((variant) => new ScenarioMeasurement(name, variant, seeds, executor)),
   );
   const stores = capStores.flatMap(({ protocol: { name } }, index) => {
     if (!isChosen(name)) return [];
@@ -102,7 +105,7 @@ function chosenMeasurements(
   // The settings vary the default configuration, and replace the others.
   const protocols = capProtocols
     .filter(({ name }) => isChosen(name))
-    .flatMap((protocol) => variants.map((settings) => new ScenarioMeasurement(protocol, settings, seeds, executor)))
+    .flatMap((protocol) => variants.map((variant) => new ScenarioMeasurement(protocol, variant, seeds, executor)))
     .filter(({ isDefault }) => isDefault || !hasSettings);
   return [...scenarios, ...stores, ...protocols];
 }

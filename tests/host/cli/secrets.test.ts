@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { inflateRawSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { secretMask, secretSettings } from '../../../host/workers/secret-settings.js';
+import { privateLeaves, secretMask, terminalMask } from '../../../host/workers/secret-settings.js';
 import { toyScenario, Workplace } from './workplace.js';
 
 const place = new Workplace();
@@ -43,7 +43,7 @@ describe('a secret in --set', () => {
   });
 
   it('is masked in the output of its program, which a page has', () => {
-    expect(contentOf('run.html')).toContain('logged postgres://***@db/shop ***');
+    expect(contentOf('run.html')).toContain('logged *** ***');
   });
 
   it.each(['run', 'run --json', 'fuzz --runs 1'])('is not in the output of %s', (command) => {
@@ -75,8 +75,14 @@ it("a secret option is not in the plan of an exported test, or in the name of th
   expect(small.repro + test).not.toContain('CANARY');
 });
 
+it('the terminal shows a long value that is no secret, and a URL without its password', () => {
+  const settings = { 'env.URL': 'http://db:80/a', 'env.DB': 'postgres://ann:CANARY@db/shop' };
+  expect(Object.values(settings).map(terminalMask(settings))).toEqual(['http://db:80/a', 'postgres://***@db/shop']);
+});
+
 it('an ordinary setting is no secret', () => {
-  expect(secretSettings({ 'env.MODE': 'fast', 'env.URL': 'http://db:80/a', 'options.keys': '3' })).toEqual([]);
+  expect(privateLeaves({ 'env.LEVEL': 'read-committed', options: '{"token":3,"needsPassword":true}' })).toEqual([]);
+  expect(privateLeaves({ 'env.MODE': 'fast', 'env.URL': 'http://db:8', 'options.keys': '3' })).toEqual([]);
 });
 
 it('a short secret is masked only beside its name', () => {

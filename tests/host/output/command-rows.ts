@@ -2,6 +2,7 @@
 // input has a secret with the mark CANARY, followed by the input's kind.
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { gunzipSync, inflateRawSync } from 'node:zlib';
 import { Workplace } from '../cli/workplace.js';
 
 export interface CommandRow {
@@ -180,4 +181,21 @@ export function filesIn(place: Workplace): Map<string, Buffer> {
   const names = readdirSync(place.folder, { recursive: true, encoding: 'utf8' }).sort();
   const files = names.filter((name) => statSync(place.path(name)).isFile());
   return new Map(files.map((name) => [name.replaceAll('\\', '/'), readFileSync(place.path(name))]));
+}
+
+/** Repros, traces and campaigns repeat a run, so they keep its settings. */
+export const REPEATS_A_RUN =
+  /^\s*\{\s*("\$schema".*\s*)?"format": ?"splitbrain-(repro|trace|campaign)"|^format: splitbrain-repro$/m;
+
+/** Returns the text of a file, with that of the compressed parts of a page. */
+export function unpacked(name: string, content: Buffer): string {
+  const text = (name.endsWith('.gz') ? gunzipSync(content) : content).toString();
+  const parts = Array.from(text.matchAll(/"([\w+/]{40,}={0,2})"/g), ([, packed]) => {
+    try {
+      return inflateRawSync(Buffer.from(packed, 'base64')).toString();
+    } catch {
+      return '';
+    }
+  });
+  return [text, ...parts].join('\n');
 }

@@ -1,11 +1,20 @@
 import { appendFileSync } from 'node:fs';
-import { gunzipSync, inflateRawSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { makeProgram } from '../../../host/cli/main.js';
 import { terminalOf } from '../../../host/cli/terminal.js';
 import { WorkerPool } from '../../../host/workers/pool/pool.js';
 import type { Done, Workplace } from '../cli/workplace.js';
-import { commandPlace, ENVIRONMENT, filesIn, INPUT_FLAGS, INPUTS, ROWS, SERVERS } from './command-rows.js';
+import {
+  commandPlace,
+  ENVIRONMENT,
+  filesIn,
+  INPUT_FLAGS,
+  INPUTS,
+  REPEATS_A_RUN,
+  ROWS,
+  SERVERS,
+  unpacked,
+} from './command-rows.js';
 import type { CommandRow } from './command-rows.js';
 
 const KEPT = 'which is kept in';
@@ -62,10 +71,6 @@ describe('in one folder', () => {
 });
 
 describe('a secret', () => {
-  /** Repros, traces and campaigns repeat a run, so they keep its settings. */
-  const REPEATS_A_RUN =
-    /^\s*\{\s*("\$schema".*\s*)?"format": ?"splitbrain-(repro|trace|campaign)"|^format: splitbrain-repro$/m;
-
   it('is in the name of no file', () => {
     expect([...filesIn(place).keys()].filter((name) => name.includes('CANARY'))).toEqual([]);
   });
@@ -107,16 +112,3 @@ describe('an edit', () => {
     }
   });
 });
-
-/** Returns the text of a file, with that of the compressed parts of a page. */
-function unpacked(name: string, content: Buffer): string {
-  const text = (name.endsWith('.gz') ? gunzipSync(content) : content).toString();
-  const parts = Array.from(text.matchAll(/"([\w+/]{40,}={0,2})"/g), ([, packed]) => {
-    try {
-      return inflateRawSync(Buffer.from(packed, 'base64')).toString();
-    } catch {
-      return '';
-    }
-  });
-  return [text, ...parts].join('\n');
-}

@@ -8,6 +8,7 @@ import { cryptoModule } from './crypto.js';
 import { moduleCopy } from './module-copy.js';
 import { refusedModules } from './refused-modules.js';
 import { timerPromisesModule, timersModule } from './timers.js';
+import { withUnknownMembers } from './unknown-members.js';
 import { utilityModules } from './utilities.js';
 import { vmModule } from './vm.js';
 import { clusterModule } from '../children/cluster.js';
@@ -28,22 +29,12 @@ import { realModule, type BuiltInModules } from './built-in-module.js';
 import { zlibModule } from './zlib.js';
 
 /** Real modules whose value is a function or a class. All processes share it. */
-const SHARED = [
-  'assert',
-  'assert/strict',
-  'events',
-  'stream',
-  '_stream_duplex',
-  '_stream_passthrough',
-  '_stream_readable',
-  '_stream_transform',
-  '_stream_writable',
-];
+const SHARED = ['assert', 'assert/strict', 'events', 'stream'];
 
 /** Real modules of which each process gets a shallow copy. */
 // oxfmt-ignore
 const COPIED = [
-  'buffer', 'path/win32', 'punycode', 'querystring', 'string_decoder', 'util/types',
+  'path/win32', 'punycode', 'querystring', 'string_decoder', 'util/types',
   'stream/consumers', 'stream/promises', 'stream/web',
   '_http_client', '_http_common', '_http_incoming', '_http_outgoing', '_http_server',
 ];
@@ -58,6 +49,8 @@ const MODULES: BuiltInModules = {
   ...netModules,
   ...httpModules,
   ...fsModules,
+  // The global is the patched class, which takes the time of a new file from the simulated clock.
+  buffer: () => moduleCopy('buffer', { File }),
   child_process: childProcessModule,
   cluster: clusterModule,
   console: consoleObject,
@@ -72,6 +65,20 @@ const MODULES: BuiltInModules = {
   zlib: zlibModule,
 };
 
+/** The imitations that do not start from a copy of the real module. */
+// oxfmt-ignore
+const WRITTEN = [
+  'child_process', 'cluster', 'dgram', 'dns', 'dns/promises', 'fs', 'inspector', 'inspector/promises', 'sea', 'sqlite',
+  'timers/promises', 'tls', 'tty',
+];
+
+const COMPLETED: BuiltInModules = Object.fromEntries(
+  WRITTEN.map((name) => [
+    name,
+    (process) => withUnknownMembers(name, process.local(MODULES[name]!), () => realModule(name)),
+  ]),
+);
+
 /**
  * Returns a process's view of one of Node's modules, by name without `node:`. The loader handles `module` and
  * `worker_threads` itself.
@@ -80,7 +87,7 @@ const MODULES: BuiltInModules = {
  */
 export function builtIn(process: SimulatedProcess, name: string): object {
   watchClassesOf(name);
-  if (Object.hasOwn(MODULES, name)) return process.local(MODULES[name]!);
+  if (Object.hasOwn(MODULES, name)) return process.local(COMPLETED[name] ?? MODULES[name]!);
   throw process.refuse(`the module node:${name}`, 'import it only outside simulations, where splitbrain is undefined');
 }
 

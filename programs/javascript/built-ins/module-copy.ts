@@ -1,8 +1,9 @@
 import { sharedObjects } from '../globals/shared-objects.js';
 import { realModule } from './built-in-module.js';
 import { outsideProcess, type SimulatedProcess } from '../process/simulated-process.js';
-import { survey } from '../../system/survey.js';
 import { placeholder } from '../addons/placeholder.js';
+import { realMemberTest } from './real-members.js';
+import { refuseUse, unknownMember } from './unknown-members.js';
 
 /** The properties of a real module: those that a spread can copy, and the others. */
 interface Layout {
@@ -13,14 +14,15 @@ interface Layout {
 const layouts = new Map<string, Layout>();
 
 /**
- * Returns a shallow copy of one of Node's modules, so that a program's changes to it stay in its process.
+ * Returns a shallow copy of one of Node's modules, so that a program's changes to it stay in its process. A member
+ * that is neither replaced nor listed in `REAL_MEMBERS` is refused when it is used.
  *
  * @param replacements members to replace. Those that this version of Node lacks are left out.
  */
 export function moduleCopy(name: string, replacements: object = {}): object {
   let layout = layouts.get(name);
   if (layout === undefined) {
-    layouts.set(name, (layout = layoutOf(realModule(name))));
+    layouts.set(name, (layout = layoutOf(name, replacements)));
     // A replaced class may be the base of its replacement, but a replaced object, such as `workerData`, is the host's.
     for (const [key, value] of Object.entries(layout.values))
       if (typeof value === 'function' || !(key in replacements)) sharedObjects.watch(value);
@@ -30,10 +32,16 @@ export function moduleCopy(name: string, replacements: object = {}): object {
   return copy;
 }
 
-function layoutOf(real: object): Layout {
+function layoutOf(name: string, replacements: object): Layout {
+  const real = realModule(name);
+  const isReal = realMemberTest(name);
   const layout: Layout = { values: {}, others: {} };
   for (const key of Reflect.ownKeys(real)) {
     const descriptor = Object.getOwnPropertyDescriptor(real, key)!;
+    if (typeof key === 'string' && !isReal(key) && !(key in replacements)) {
+      layout.others[key] = unknownMember(name, key, descriptor);
+      continue;
+    }
     const enumerable = descriptor.enumerable === true;
     if (enumerable && 'value' in descriptor) {
       layout.values[key] = descriptor.value;
@@ -67,9 +75,8 @@ export function refusedMembers(
 ): Record<string, () => object> {
   const refused = (name: string) =>
     function (): object {
-      const refusal = process.refusal(`${owner}.${name}`, advice);
-      if (survey.current?.tolerates(process.host, refusal) === true) return placeholder(() => {});
-      throw process.abort(refusal);
+      refuseUse(process, `${owner}.${name}`, advice);
+      return placeholder(() => {});
     };
   return Object.fromEntries(names.split(' ').map((name) => [name, refused(name)]));
 }

@@ -57,11 +57,12 @@ function utilModule(process: SimulatedProcess): object {
   return moduleCopy('util', {
     debuglog,
     debug: debuglog,
-    log: (...args: unknown[]) => process.local(consoleObject).log(...args),
     getSystemErrorMap: () => linuxErrorMap(),
     getSystemErrorName: (errno: number) => linuxErrorWithNumber(errno)?.code ?? unknownError(errno),
     getSystemErrorMessage: (errno: number) => linuxErrorWithNumber(errno)?.description ?? unknownError(errno),
-    styleText: (_format: unknown, text: string) => text,
+    // A simulated stream is no terminal.
+    styleText: (...[format, text, options]: Parameters<typeof util.styleText>) =>
+      options?.validateStream === false ? util.styleText(format, text, options) : text,
     parseArgs: (config?: util.ParseArgsConfig) =>
       util.parseArgs({ ...config, args: config?.args ?? process.local(processObject).argv.slice(2) }),
   });

@@ -1,6 +1,7 @@
 import vm from 'node:vm';
 import type { AnyNode } from 'acorn';
-import { simulatedDate } from '../globals/clocks.js';
+import { simulatedDate, temporal } from '../globals/clocks.js';
+import { intlObject } from '../globals/locale.js';
 import { randomDouble } from '../globals/randomness.js';
 import { library } from '../loader/libraries.js';
 import { forEachChild, variablesIn } from '../loader/syntax-tree.js';
@@ -8,17 +9,20 @@ import type { SimulatedProcess } from '../process/simulated-process.js';
 import { moduleCopy, refusedMembers } from './module-copy.js';
 import { shareMath } from '../math/portable-math.js';
 
-/** `node:vm`. A new context has its own `Date` and `Math`, so they are replaced there too. */
+/** `node:vm`. A new context has its own `Date`, `Intl`, `Temporal` and `Math`, so they are replaced there too. */
 export function vmModule(process: SimulatedProcess): object {
   const createContext = (sandbox?: vm.Context, options?: vm.CreateContextOptions): vm.Context => {
+    // With `DONT_CONTEXTIFY`, the context is the global object itself, which has every standard global.
+    const given = new Set(typeof sandbox === 'object' ? Object.getOwnPropertyNames(sandbox) : []);
     const context = vm.createContext(sandbox, options);
-    const [math, date] = vm.runInContext('[Math, Date]', context) as [Math, DateConstructor];
-    if (!Object.hasOwn(context, 'Math')) {
+    if (!given.has('Math')) {
+      const math = vm.runInContext('Math', context) as Math;
       math.random = () => randomDouble(process);
       shareMath(context, math);
     }
-    const value = Object.hasOwn(context, 'Date') ? date : simulatedDate();
-    return Object.defineProperty(context, 'Date', { value, writable: true, configurable: true });
+    for (const [name, value] of Object.entries({ Date: simulatedDate(), Intl: intlObject(), Temporal: temporal }))
+      if (!given.has(name)) Object.defineProperty(context, name, { value, writable: true, configurable: true });
+    return context;
   };
   class Script extends vm.Script {
     readonly #code: string;

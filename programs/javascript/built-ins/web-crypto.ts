@@ -7,6 +7,7 @@ import { asSaltIfNamed } from '../hashing/salts.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { generateKeyPair, requireDeterministicSignature } from './crypto-keys.js';
 import { refusedMembers } from './module-copy.js';
+import { prototypeOf, withUnknownMembers } from './unknown-members.js';
 
 type Key = webcrypto.CryptoKey;
 type Usage = webcrypto.KeyUsage;
@@ -35,10 +36,9 @@ const pbkdf2 = withHashCache('pbkdf2', crypto.pbkdf2Sync);
 
 /** The value of the global `crypto` in a program. */
 export function webCrypto(process: SimulatedProcess) {
-  return {
+  const members = {
     [Symbol.toStringTag]: 'Crypto',
     subtle: subtleCrypto(process),
-    CryptoKey: Reflect.get(globalThis, 'CryptoKey') as unknown,
     randomUUID: () => randomUuid(process),
     getRandomValues: function getRandomValues<T>(array: T): T {
       if (!types.isTypedArray(array) || types.isFloat32Array(array) || types.isFloat64Array(array)) {
@@ -51,6 +51,7 @@ export function webCrypto(process: SimulatedProcess) {
       return asSaltIfNamed(process, array, getRandomValues);
     },
   };
+  return withUnknownMembers('crypto.webcrypto', members, () => prototypeOf('Crypto'));
 }
 
 /** Web Crypto on top of the synchronous functions of `node:crypto`. Importing a key needs no thread, so that is real. */
@@ -90,10 +91,11 @@ function subtleCrypto(process: SimulatedProcess): object {
       return new Promise((resolve) => afterJob(process, 'crypto', () => resolve(result)));
     },
   ]);
-  return {
+  const subtle = {
     ...(Object.fromEntries(jobs) as object),
     ...refusedMembers(process, 'crypto.subtle', 'wrapKey unwrapKey', 'export the key and encrypt it with AES-GCM'),
   };
+  return withUnknownMembers('crypto.subtle', subtle, () => prototypeOf('SubtleCrypto'));
 }
 
 function algorithmOf(named: Named): Algorithm {
@@ -104,6 +106,7 @@ function algorithmOf(named: Named): Algorithm {
 function hashName(named: Named): string {
   const { name } = algorithmOf(named);
   if (/^SHA-(1|256|384|512)$/.test(name)) return name.replace('SHA-', 'sha');
+  if (/^SHA3-(256|384|512)$/.test(name)) return name.toLowerCase();
   throw new DOMException('Unrecognized algorithm name', 'NotSupportedError');
 }
 

@@ -18,6 +18,7 @@ const ESCAPED_BYTE = /([\udc80-\udcff])/u;
 /** The options of all functions. Each function reads the ones that it knows. */
 export interface Options {
   readonly encoding?: BufferEncoding | 'buffer' | null;
+  readonly buffer?: unknown;
   readonly flag?: unknown;
   readonly mode?: unknown;
   readonly flush?: unknown;

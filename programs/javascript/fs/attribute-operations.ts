@@ -9,7 +9,7 @@ import { noteLimit } from '../process/limits.js';
 // The operations of `node:fs` on the attributes of files. Changes to attributes are durable at once.
 
 /** The magic number of ext4, and the size that `statfs` reports: 64 GiB. */
-const FILE_SYSTEM = { type: 0xef53, bsize: BLOCK_BYTES, blocks: 2 ** 24, files: 2 ** 22 };
+const FILE_SYSTEM = { type: 0xef53, bsize: BLOCK_BYTES, frsize: BLOCK_BYTES, blocks: 2 ** 24, files: 2 ** 22 };
 
 /** Checks the arguments that follow the path or the descriptor, and returns the action on the inode. */
 type Action = (...args: unknown[]) => (inode: Inode, files: Descriptors) => unknown;

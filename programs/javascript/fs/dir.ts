@@ -46,12 +46,20 @@ export class Dir {
     return this.#later(() => this.#close(), callback, false);
   }
 
-  async *[Symbol.asyncIterator](): AsyncGenerator<Dirent> {
+  [Symbol.asyncIterator](): AsyncGenerator<Dirent> {
+    return this.entries();
+  }
+
+  async *entries(): AsyncGenerator<Dirent> {
     try {
       for (let entry = await this.read(); entry; entry = await this.read()) yield entry;
     } finally {
       await this.close();
     }
+  }
+
+  [Symbol.dispose](): void {
+    if (!this.#isClosed) this.closeSync();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -22,7 +22,6 @@ import type { Descriptors } from './descriptors.js';
 import { RegularFile } from '../../system/fs/regular-file.js';
 import { Errno, systemCall, systemCalls } from '../../system/fs/system-error.js';
 import type { Task, Wait } from './task.js';
-import { warnOnce } from './warnings.js';
 import { FS_CONSTANTS } from '../../system/linux-constants.js';
 
 // The operations of `node:fs` on the content of files. Each has the name and the arguments of Node's function.
@@ -123,8 +122,7 @@ function* ftruncate(files: Descriptors, descriptor: unknown, length: unknown = 0
 
 function* truncate(files: Descriptors, path: unknown, length: unknown = 0): Task {
   const size = toSize(length);
-  if (typeof path === 'number') warnOnce(files.process, 'truncate');
-  yield* withFile(files, path, { flag: 'r+' }, (fd) => ftruncate(files, fd, size));
+  yield* withFile(files, toPath(path), { flag: 'r+' }, (fd) => ftruncate(files, fd, size));
 }
 
 /**
@@ -134,6 +132,11 @@ function* truncate(files: Descriptors, path: unknown, length: unknown = 0): Task
 function fileReader(stopsAtShortRead: boolean) {
   return function* (files: Descriptors, file: unknown, given?: unknown): Task<string | Buffer> {
     const options = toOptions(given);
+    if (options.buffer !== undefined)
+      throw files.process.refuse(
+        'fs.readFile with the option buffer',
+        'copy the result into the buffer, or use fs.read',
+      );
     return yield* withFile(files, file, options, function* (fd) {
       yield waitFor(files, fd, 'read');
       const { size } = systemCall('fstat', () => files.get(fd)).inode;

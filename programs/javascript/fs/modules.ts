@@ -1,6 +1,7 @@
 import { promisify } from 'node:util';
-import type { BuiltInModules } from '../built-ins/built-in-module.js';
+import { realModule, type BuiltInModules } from '../built-ins/built-in-module.js';
 import { refusedMembers } from '../built-ins/module-copy.js';
+import { withUnknownMembers } from '../built-ins/unknown-members.js';
 import { nodeError, requireFunction } from '../globals/node-error.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { throwIfAborted, toBoolean, toDescriptor, toOptions, toPath, toTimeMs } from './arguments.js';
@@ -41,8 +42,7 @@ function fsModule(process: SimulatedProcess): object {
     fs[`${name}Sync`] = (...args: unknown[]) => perform(process, name, args);
   }
   for (const name of ['realpath', 'realpathSync']) Object.assign(fs[name] as object, { native: fs[name] });
-  const streams = fileStreams(process, fs);
-  const { F_OK, R_OK, W_OK, X_OK } = FS_CONSTANTS;
+  const streams = fileStreams(fs);
   return Object.assign(
     fs,
     existenceChecks(process),
@@ -58,10 +58,9 @@ function fsModule(process: SimulatedProcess): object {
       Stats,
       Dirent,
       Dir,
-      F_OK,
-      R_OK,
-      W_OK,
-      X_OK,
+      // Node implements these only on macOS.
+      lchmod: undefined,
+      lchmodSync: undefined,
     },
   );
 }
@@ -130,7 +129,7 @@ function promisesModule(process: SimulatedProcess): object {
     const handle = await open(file, flag ?? defaultFlag, mode);
     return handle.writeFile(data, options).finally(() => handle.close());
   };
-  return Object.assign(promises, {
+  Object.assign(promises, {
     open,
     watch: (file: unknown, options?: unknown) => watchEvents(process, file, options),
     lchmod: () =>
@@ -140,6 +139,7 @@ function promisesModule(process: SimulatedProcess): object {
     readFile: (file: unknown, options?: unknown) =>
       file instanceof FileHandle ? file.readFile(options) : promised(process, 'readFile', [file, options]),
   });
+  return withUnknownMembers('fs.promises', promises, () => realModule('fs/promises'));
 }
 
 function refusals(process: SimulatedProcess, owner: string, advice: Readonly<Record<string, string>>): object {

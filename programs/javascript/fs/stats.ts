@@ -1,4 +1,5 @@
 import type { BigIntStats } from 'node:fs';
+import { temporal } from '../globals/clocks.js';
 import { Directory, type Inode } from '../../system/fs/inodes.js';
 import { RegularFile } from '../../system/fs/regular-file.js';
 import { FS_CONSTANTS } from '../../system/linux-constants.js';
@@ -57,10 +58,24 @@ export class Stats extends FileType {
     TIMES.forEach((name, i) => {
       const ms = Number(values[NUMBERS.length + i]);
       fields[`${name}Ms`] = isBigint ? BigInt(Math.floor(ms)) : ms;
-      if (isBigint) fields[`${name}Ns`] = BigInt(Math.round(ms * 1000)) * 1000n;
+      if (isBigint) fields[`${name}Ns`] = nanosecondsOf(ms);
       fields[name] = new Date(Math.round(ms));
     });
   }
+}
+
+for (const name of TIMES)
+  Object.defineProperty(Stats.prototype, `${name}Instant`, {
+    configurable: true,
+    get(this: Readonly<Record<string, number | bigint | undefined>>): unknown {
+      const ns = this[`${name}Ns`] ?? nanosecondsOf(Number(this[`${name}Ms`]));
+      return temporal?.Instant.fromEpochNanoseconds(BigInt(ns));
+    },
+  });
+
+/** The simulated clock counts microseconds. */
+function nanosecondsOf(ms: number): bigint {
+  return BigInt(Math.round(ms * 1000)) * 1000n;
 }
 
 /** @param inode undefined for the zeros with which `watchFile` reports a missing file */
@@ -97,15 +112,11 @@ function numbersOf(inode: Inode): number[] {
 }
 
 export class Dirent extends FileType {
-  /** The older name of `parentPath`. */
-  readonly path: string;
-
   constructor(
     readonly name: string | Buffer,
     readonly parentPath: string,
     { type }: Inode,
   ) {
     super(type);
-    this.path = parentPath;
   }
 }

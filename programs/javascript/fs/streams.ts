@@ -1,11 +1,9 @@
 import type { ReadStream, WriteStream } from 'node:fs';
 import { realModule } from '../built-ins/built-in-module.js';
 import { nodeError } from '../globals/node-error.js';
-import type { SimulatedProcess } from '../process/simulated-process.js';
 import { toOptions } from './arguments.js';
 import { FileHandle, type StreamFactory } from './file-handle.js';
 import { TRANSFERS } from './operations.js';
-import { warnOnce } from './warnings.js';
 
 /** Node's default for write streams changed in version 22, and would change the digest. */
 const HIGH_WATER_MARK = 64 * 1024;
@@ -18,10 +16,10 @@ export interface FileStreams extends StreamFactory {
 }
 
 /** Returns subclasses of Node's own streams, which do their I/O through a process's `fs` module. */
-export function fileStreams(process: SimulatedProcess, fs: object): FileStreams {
+export function fileStreams(fs: object): FileStreams {
   const real = realModule<FileStreams>('fs');
-  const ReadStream = subclass(real.ReadStream, fs, () => warnOnce(process, 'ReadStream'));
-  const WriteStream = subclass(real.WriteStream, fs, () => warnOnce(process, 'WriteStream'));
+  const ReadStream = subclass(real.ReadStream, fs);
+  const WriteStream = subclass(real.WriteStream, fs);
   return {
     ReadStream,
     WriteStream,
@@ -30,16 +28,8 @@ export function fileStreams(process: SimulatedProcess, fs: object): FileStreams 
   };
 }
 
-/**
- * The result is a function, not a class, because graceful-fs and others call it as `ReadStream.apply(this, args)`.
- * @param open the deprecated method, which only warns. Node's own would warn in the first run of a thread only.
- */
-function subclass<Stream extends ReadStream | WriteStream>(
-  base: StreamClass<Stream>,
-  fs: object,
-  open: () => void,
-): StreamClass<Stream> {
-  const real = base.prototype as { open: unknown; _construct(callback: unknown): void };
+/** The result is a function, not a class, because graceful-fs and others call it as `ReadStream.apply(this, args)`. */
+function subclass<Stream extends ReadStream | WriteStream>(base: StreamClass<Stream>, fs: object): StreamClass<Stream> {
   function FileStream(this: unknown, path: unknown, given?: unknown): Stream {
     const stream = (this instanceof FileStream ? this : Object.create(FileStream.prototype as object)) as Stream;
     const options: { fd?: unknown; fs?: object; highWaterMark?: number } = toOptions(given) as object;
@@ -58,16 +48,6 @@ function subclass<Stream extends ReadStream | WriteStream>(
   FileStream.prototype = Object.create(base.prototype as object, {
     constructor: { value: FileStream, writable: true, configurable: true },
   }) as object;
-  Object.assign(FileStream.prototype, {
-    open,
-    _construct(this: { open?: unknown }, callback: unknown) {
-      // Node opens the file itself only if it finds its own `open` method.
-      const isDefault = this.open === open;
-      if (isDefault) this.open = real.open;
-      real._construct.call(this, callback);
-      if (isDefault) delete this.open;
-    },
-  });
   Object.defineProperty(FileStream, 'name', { value: base.name });
   return Object.setPrototypeOf(FileStream, base) as StreamClass<Stream>;
 }

@@ -117,10 +117,18 @@ interface TemporalInstant {
   toZonedDateTimeISO(zone: unknown): Record<string, () => unknown>;
 }
 
+interface TemporalObject {
+  readonly Now: object;
+  readonly Instant: {
+    fromEpochMilliseconds(ms: number): TemporalInstant;
+    fromEpochNanoseconds(ns: bigint): TemporalInstant;
+  };
+}
+
+/** The real `Temporal`, whose clock is patched. Node can be built without it. */
+export const temporal = Reflect.get(globalThis, 'Temporal') as TemporalObject | undefined;
+
 function temporalPatches(): Patch[] {
-  const temporal = Reflect.get(globalThis, 'Temporal') as
-    | { readonly Now: object; readonly Instant: { fromEpochMilliseconds(ms: number): TemporalInstant } }
-    | undefined;
   if (temporal === undefined) return [];
   const instant = (process: SimulatedProcess): TemporalInstant =>
     temporal.Instant.fromEpochMilliseconds(process.wallMs());

@@ -1,5 +1,7 @@
 import { Console } from 'node:console';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
+import { realModule } from '../built-ins/built-in-module.js';
+import { withUnknownMembers } from '../built-ins/unknown-members.js';
 import { programFrames } from '../process/call-site.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { outputOf, type OutputDescriptor } from './standard-streams.js';
@@ -34,12 +36,15 @@ export function consoleObject(process: SimulatedProcess): Console {
       trouble.noteAssertion({ message, stack: programFrames(true), calledAt: cluster.now() });
     };
   const ignore = (): void => {};
-  const others = { Console, clear: ignore, profile: ignore, profileEnd: ignore, timeStamp: ignore };
+  // A task only links stack traces in a debugger.
+  const createTask = (): object => ({ run: (callback: () => unknown) => callback() });
+  const others = { Console, createTask, clear: ignore, profile: ignore, profileEnd: ignore, timeStamp: ignore };
   // Loggers such as winston write to these two streams directly.
-  return Object.defineProperties(Object.assign(methods, others, stopwatches(process, methods['log']!)), {
+  const imitation = Object.defineProperties(Object.assign(methods, others, stopwatches(process, methods['log']!)), {
     _stdout: { get: () => outputOf(process, 1).stream, configurable: true },
     _stderr: { get: () => outputOf(process, 2).stream, configurable: true },
   }) as unknown as Console;
+  return withUnknownMembers('console', imitation, () => realModule('console'));
 }
 
 /** It bypasses the streams, whose ticks would make a traced run differ from an untraced one. */

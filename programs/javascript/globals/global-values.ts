@@ -1,6 +1,7 @@
 import realProcess from 'node:process';
 import { messaging } from '../threads/messaging.js';
 import { timerFunctions } from '../built-ins/timers.js';
+import { prototypeOf, withUnknownMembers } from '../built-ins/unknown-members.js';
 import { webCrypto } from '../built-ins/web-crypto.js';
 import { processModule } from '../built-ins/built-ins.js';
 import { programHooks } from '../process/hooks.js';
@@ -36,5 +37,6 @@ export function globalValuePatches(): Patch[] {
 
 function navigatorObject(process: SimulatedProcess): object {
   const userAgent = `Node.js/${parseInt(process.local(processObject).versions.node)}`;
-  return { hardwareConcurrency: 1, language: 'en-US', languages: ['en-US'], platform: 'linux', userAgent };
+  const navigator = { hardwareConcurrency: 1, language: 'en-US', languages: ['en-US'], platform: 'linux', userAgent };
+  return withUnknownMembers('navigator', navigator, () => prototypeOf('Navigator'));
 }

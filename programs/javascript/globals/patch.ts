@@ -81,6 +81,18 @@ export function patchValue(owner: object, key: PropertyKey, replace: (original: 
 
 /** Replaces a property with one whose value depends on the running process. */
 export function patchGetter(owner: object, key: PropertyKey, simulated: (process: SimulatedProcess) => unknown): Patch {
+  const patch = patchUnread(owner, key, simulated);
+  return {
+    install() {
+      // A lazy global would overwrite the patch when it is first read.
+      if (owner === realGlobal) Reflect.get(owner, key);
+      return patch.install();
+    },
+  };
+}
+
+/** Like `patchGetter`, for a property whose original must not be read, because that may warn or open a file. */
+export function patchUnread(owner: object, key: PropertyKey, simulated: (process: SimulatedProcess) => unknown): Patch {
   const assigned = (): { value?: unknown } => ({});
   let before: PropertyDescriptor | undefined;
   const accessor = {
@@ -96,8 +108,6 @@ export function patchGetter(owner: object, key: PropertyKey, simulated: (process
   };
   return {
     install() {
-      // A lazy global would overwrite the patch when it is first read.
-      if (owner === realGlobal) Reflect.get(owner, key);
       before = Object.getOwnPropertyDescriptor(owner, key);
       return redefine(owner, key, before, accessor);
     },

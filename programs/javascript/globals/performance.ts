@@ -1,5 +1,6 @@
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
 import { US_PER_MS } from '../../../engine/time.js';
+import { prototypeOf, withUnknownMembers } from '../built-ins/unknown-members.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { timeNetwork } from './network-timing.js';
 import { requireFunction } from './node-error.js';
@@ -55,7 +56,9 @@ export function performanceModule(process: SimulatedProcess) {
     markResourceTiming() {},
     clearResourceTimings() {},
     setResourceTimingBufferSize() {},
+    onresourcetimingbufferfull: null,
   });
+  withUnknownMembers('performance', performance, () => prototypeOf('Performance'));
   const networkTiming = (): true => {
     timeNetwork(process, (entryType, name) => {
       const startTime = now();
@@ -83,7 +86,10 @@ function entryList(entries: () => readonly Entry[]) {
 
 function userTiming(now: () => number, publish: (entry: Entry) => Entry): object {
   let entries: Entry[] = [];
-  const add = (entry: Entry): Entry => (entries.push(entry), publish(entry));
+  const add = (entry: Entry): Entry => {
+    entries.push(Object.defineProperty(entry, 'toJSON', { value: () => ({ ...entry }) }));
+    return publish(entry);
+  };
   const clear = (type: string, name?: string): void => {
     entries = entries.filter((entry) => entry.entryType !== type || entry.name !== (name ?? entry.name));
   };
@@ -167,5 +173,6 @@ function delayHistogram(resolutionMs: number): RecordableHistogram {
     reset,
     enable: () => !isEnabled && ((isEnabled = true), reset(), true),
     disable: () => isEnabled && ((isEnabled = false), true),
+    [Symbol.dispose]: () => void (isEnabled = false),
   });
 }

@@ -20,6 +20,12 @@ export const COMPUTER = {
   memoryUsage: { rss: 64 * MIB, heapTotal: 32 * MIB, heapUsed: 16 * MIB, external: 2 * MIB, arrayBuffers: MIB },
 } as const;
 
+// oxfmt-ignore
+const FEATURES = {
+  inspector: false, debug: false, uv: true, ipv6: true, tls_alpn: true, tls_sni: true, tls_ocsp: true, tls: true,
+  openssl_is_boringssl: false, cached_builtins: true, require_module: true, dtls: false, quic: false, typescript: 'strip',
+};
+
 export const EXEC_PATH = '/usr/local/bin/node';
 const DEFAULT_ENV = { PATH: '/usr/local/bin:/usr/bin:/bin', HOME: COMPUTER.user.homedir, TZ: 'UTC' };
 /** A host has been up for an hour at the start of a run. Programs often take a time of 0 to mean "not set". */
@@ -81,6 +87,20 @@ export class ProcessObject extends EventEmitter {
   get [Symbol.toStringTag](): string {
     return 'process';
   }
+
+  ref(target: unknown): void {
+    callReferenceMethod(target, 'ref');
+  }
+
+  unref(target: unknown): void {
+    callReferenceMethod(target, 'unref');
+  }
+}
+
+function callReferenceMethod(target: unknown, name: 'ref' | 'unref'): void {
+  const members = Object(target) as Record<PropertyKey, unknown>;
+  const method = members[Symbol.for(`nodejs.${name}`)] ?? members[name];
+  if (typeof method === 'function') method.call(target);
 }
 
 /** The version is the real one, because packages use it to decide which of Node's features they can call. */
@@ -100,7 +120,7 @@ function identity({ pid, parentPid, program }: SimulatedProcess) {
     version: realProcess.version,
     versions: { ...realProcess.versions },
     release: { name: 'node' },
-    features: { inspector: false, debug: false, uv: true, ipv6: true, tls: true },
+    features: { ...FEATURES },
     config: { target_defaults: {}, variables: {} },
     allowedNodeEnvironmentFlags: new Set<string>(),
     sourceMapsEnabled: false,

@@ -19,6 +19,7 @@ import { schedulingPatches } from './scheduling.js';
 import { noChanges, sharedObjects } from './shared-objects.js';
 import { watchGlobals } from './shared-roots.js';
 import { stackTracePatches } from './stack-traces.js';
+import { unknownGlobalPatches } from './unknown-globals.js';
 import { verifyGlobals } from './verify-globals.js';
 import { webAssemblyPatches } from './web-assembly.js';
 import { mathPatches } from '../math/portable-math.js';
@@ -35,6 +36,7 @@ function prepare(): Patch[] {
     mathPatches,
     largeBufferPatches,
     globalValuePatches,
+    unknownGlobalPatches,
     garbageCollectionPatches,
     webAssemblyPatches,
     cryptoPatches,

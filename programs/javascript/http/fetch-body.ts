@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import type { Readable } from 'node:stream';
+import type { Readable, Transform } from 'node:stream';
 import type * as Zlib from 'node:zlib';
 import { builtIn } from '../built-ins/built-ins.js';
 import { running, type SimulatedProcess } from '../process/simulated-process.js';
@@ -8,16 +8,21 @@ import { networkError } from './fetch-exchange.js';
 /** The bytes of a response body that are read ahead of the program. */
 const BUFFERED_BYTES_MAX = 64 * 1024;
 
+type Decoder = (zlib: typeof Zlib) => Transform;
+
+const unzip: Decoder = (zlib) => zlib.createUnzip({ finishFlush: zlib.constants.Z_SYNC_FLUSH });
+const DECODERS = new Map<string, Decoder>([
+  ['gzip', unzip],
+  ['x-gzip', unzip],
+  ['deflate', unzip],
+  ['br', (zlib) => zlib.createBrotliDecompress({ finishFlush: zlib.constants.BROTLI_OPERATION_FLUSH })],
+  ['zstd', (zlib) => zlib.createZstdDecompress({ finishFlush: zlib.constants.ZSTD_e_flush })],
+]);
+
 /** Decompresses a body. Like Node's `fetch`, it accepts compressed data that is empty or cut short. */
 function decoded(process: SimulatedProcess, incoming: IncomingMessage): Readable {
-  const encoding = incoming.headers['content-encoding']?.toLowerCase() ?? '';
-  if (!['gzip', 'x-gzip', 'deflate', 'br'].includes(encoding)) return incoming;
-  const { constants, createBrotliDecompress, createUnzip } = builtIn(process, 'zlib') as typeof Zlib;
-  return incoming.pipe(
-    encoding === 'br'
-      ? createBrotliDecompress({ finishFlush: constants.BROTLI_OPERATION_FLUSH })
-      : createUnzip({ finishFlush: constants.Z_SYNC_FLUSH }),
-  );
+  const decoder = DECODERS.get(incoming.headers['content-encoding']?.toLowerCase() ?? '');
+  return decoder === undefined ? incoming : incoming.pipe(decoder(builtIn(process, 'zlib') as typeof Zlib));
 }
 
 /** Returns the `body` of a response to `fetch`. */

@@ -124,5 +124,6 @@ export function tlsModule(process: SimulatedProcess): object {
     checkServerIdentity() {},
     rootCertificates: [],
     getCACertificates: () => [],
+    setDefaultCACertificates() {},
   };
 }

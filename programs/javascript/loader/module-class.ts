@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { pathOfUrl } from '../../../base/node/native-paths.js';
 import { realModule } from '../built-ins/built-in-module.js';
+import { withUnknownMembers } from '../built-ins/unknown-members.js';
 import { nodeError } from '../globals/node-error.js';
 import { sharedObjects } from '../globals/shared-objects.js';
 import { cachedByPath } from './file-cache.js';
@@ -61,6 +62,8 @@ export interface CommonJsLoader {
 
 export const WRAPPER = ['(function (exports, require, module, __filename, __dirname) { ', '\n});'] as const;
 
+const COMPILE_CACHE_STATUS = { FAILED: 0, ENABLED: 1, ALREADY_ENABLED: 2, DISABLED: 3 };
+
 /** Creates one process's `node:module`. */
 export function moduleClass(loader: CommonJsLoader, statics: LoaderStatics): ModuleClass {
   const Module: ModuleClass = Object.assign(bareClass(loader), statics, {
@@ -81,10 +84,15 @@ export function moduleClass(loader: CommonJsLoader, statics: LoaderStatics): Mod
     createRequire: (location: string | URL) => createRequire(loader, moduleAt(Module, fileOf(location))),
     SourceMap: sharedObjects.watch(realModule<{ readonly SourceMap: unknown }>('module').SourceMap),
     findSourceMap: () => undefined,
+    getSourceMapsSupport: () => ({ enabled: false, nodeModules: false, generatedCode: false }),
+    setSourceMapsSupport() {},
     syncBuiltinESMExports() {},
-    enableCompileCache: () => ({ status: 3 }),
+    constants: { compileCacheStatus: { ...COMPILE_CACHE_STATUS } },
+    enableCompileCache: () => ({ status: COMPILE_CACHE_STATUS.DISABLED }),
+    flushCompileCache() {},
+    getCompileCacheDir: () => undefined,
   });
-  return Object.assign(Module, { Module });
+  return withUnknownMembers('module', Object.assign(Module, { Module }), () => realModule('module'));
 }
 
 /** Creates the module of a file without loading it. */

@@ -4,7 +4,7 @@ import type { SimulatedProcess } from '../process/simulated-process.js';
 
 /** A process's defaults for connecting to a name that has several addresses. Node's own belong to the thread. */
 export function familySelection() {
-  return { autoSelectFamily: true, autoSelectFamilyAttemptTimeout: 250 };
+  return { autoSelectFamily: true, autoSelectFamilyAttemptTimeout: 500 };
 }
 
 /** Returns the functions of `node:net` that read and change these defaults. */

@@ -1,6 +1,5 @@
 import { moduleCopy } from '../built-ins/module-copy.js';
 import type { BuiltInModules } from '../built-ins/built-in-module.js';
-import { warnDeprecated } from '../globals/deprecation.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { dgramModule } from './dgram.js';
 import { dnsModule } from './dns.js';
@@ -11,12 +10,7 @@ import { familySelectionMembers } from './family-selection.js';
  * its functions, or changes one of its defaults, then affects only itself.
  */
 function netModule(process: SimulatedProcess): object {
-  return moduleCopy('net', {
-    ...familySelectionMembers(process),
-    // This function has an effect only on Windows.
-    _setSimultaneousAccepts: () =>
-      warnDeprecated(process, 'DEP0121', 'net._setSimultaneousAccepts() is deprecated and will be removed.'),
-  });
+  return moduleCopy('net', familySelectionMembers(process));
 }
 
 export const netModules: BuiltInModules = {

@@ -191,7 +191,8 @@ describe('every command that takes a setting', () => {
       const isKept =
         (REPEATS_A_RUN.test(text.slice(0, 2_000)) && !name.endsWith('.html')) || name.endsWith('.checkpoint');
       return (
-        `${name}\n${isKept ? '' : text}`.match(/.{0,60}(CANAR|LONG-ON).{0,20}/g)?.map((leak) => `${name}: ${leak}`) ?? []
+        `${name}\n${isKept ? '' : text}`.match(/.{0,60}(CANAR|LONG-ON).{0,20}/g)?.map((leak) => `${name}: ${leak}`) ??
+        []
       );
     });
     expect(leaks).toEqual([]);

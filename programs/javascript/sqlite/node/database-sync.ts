@@ -165,6 +165,10 @@ export class Database {
     return this.#refuse('applyChangeset', SKIP_ADVICE);
   }
 
+  createModule(): never {
+    return this.#refuse('createModule', SKIP_ADVICE);
+  }
+
   setAuthorizer(): never {
     return this.#refuse('setAuthorizer', SKIP_ADVICE);
   }

@@ -1,3 +1,4 @@
+import { realModule } from '../../built-ins/built-in-module.js';
 import { refusedMembers } from '../../built-ins/module-copy.js';
 import { durationOf } from '../../fs/task.js';
 import { sharedObjects } from '../../globals/shared-objects.js';
@@ -13,16 +14,18 @@ const BACKUP_PAGES_DEFAULT = 100;
 
 /** Returns `node:sqlite`. SQLite is loaded when a database is opened. */
 export function sqliteModule(process: SimulatedProcess): object {
+  const DatabaseSync = class DatabaseSync extends sharedObjects.watch(Database) {
+    constructor(path: unknown, options?: unknown) {
+      super(process, path, options);
+    }
+  };
   return {
-    DatabaseSync: class DatabaseSync extends sharedObjects.watch(Database) {
-      constructor(path: unknown, options?: unknown) {
-        super(process, path, options);
-      }
-    },
-    StatementSync: sharedObjects.watch(StatementSync),
+    Database: DatabaseSync,
+    DatabaseSync,
+    Statement: sharedObjects.watch(StatementSync),
+    StatementSync,
     ...refusedMembers(process, 'sqlite', 'Session', 'skip sessions in simulations'),
-    // The constants are all for sessions and authorizers, which are refused.
-    constants: {},
+    constants: { ...realModule<{ constants: object }>('sqlite').constants },
     backup: (source: unknown, path: unknown, options?: unknown) => backup(process, source, path, options),
   };
 }

@@ -1,9 +1,12 @@
 import { types } from 'node:util';
 import { nodeError } from '../../globals/node-error.js';
+import { running } from '../../process/simulated-process.js';
 import { RESULT } from '../c-api.js';
 import { Statement } from '../statement.js';
 import { isSqlValue } from '../values.js';
 import { checked, formatOf, invalidState, type OptionReader } from './arguments.js';
+
+const STATISTICS_ADVICE = 'skip profiling in simulations';
 
 /** The settings that a statement inherits from its database, with their defaults. */
 export const STATEMENT_DEFAULTS = {
@@ -123,6 +126,14 @@ export class StatementSync {
   #set(setting: keyof StatementSettings, value: unknown, argumentName: string = setting): void {
     this.#live();
     this.#settings[setting] = checked(value, argumentName, 'a boolean');
+  }
+
+  stat(): never {
+    throw running.process!.refuse('StatementSync.stat of node:sqlite', STATISTICS_ADVICE);
+  }
+
+  resetStats(): never {
+    throw running.process!.refuse('StatementSync.resetStats of node:sqlite', STATISTICS_ADVICE);
   }
 
   #live(): Statement {

@@ -106,18 +106,21 @@ export const CASES: Readonly<Record<string, readonly [body: string, printed: rea
     console.log(name === require('node:os').hostname() + '\\n', fs.statSync(process.execPath).isFile());`,
     ['true true'],
   ],
-  'warns once about each deprecated use': [
-    `const codes = [];
-    process.on('warning', ({ code, name }) => codes.push(code ?? name));
+  'warns once about a template that is not portable': [
+    `const names = [];
+    process.on('warning', ({ name }) => names.push(name));
     process.stderr.write = () => true;
-    for (const _ of [1, 2]) {
-      fs.rmdirSync(fs.mkdtempSync('X'), { recursive: true });
-      fs.truncateSync(fs.openSync('a', 'w'));
-      fs.createReadStream('a').open();
-    }
+    for (const _ of [1, 2]) fs.rmdirSync(fs.mkdtempSync('X'));
     await sleep(10);
-    console.log(codes.sort().join());`,
-    ['DEP0081,DEP0135,DEP0147,Warning'],
+    console.log(names.join());`,
+    ['Warning'],
+  ],
+  'lacks the features that Node has removed': [
+    `const codeOf = (call) => { try { call(); } catch (error) { return error.code; } };
+    console.log(codeOf(() => fs.rmdirSync(fs.mkdtempSync('a'), { recursive: true })));
+    console.log(codeOf(() => fs.truncateSync(fs.openSync('a', 'w'))));
+    console.log(fs.F_OK, fs.ReadStream.prototype.open, fs.readdirSync('.', { withFileTypes: true })[0].path);`,
+    ['ERR_INVALID_ARG_VALUE', 'ERR_INVALID_ARG_TYPE', 'undefined undefined undefined'],
   ],
   'refuses synchronous calls on a busy directory handle': [
     `const dir = fs.opendirSync('.');

@@ -115,6 +115,8 @@ export function tlsModule(process: SimulatedProcess): object {
     DEFAULT_ECDH_CURVE,
     DEFAULT_MAX_VERSION,
     DEFAULT_MIN_VERSION,
+    CLIENT_RENEG_LIMIT: real.CLIENT_RENEG_LIMIT,
+    CLIENT_RENEG_WINDOW: real.CLIENT_RENEG_WINDOW,
     getCiphers: () => [...real.getCiphers()],
     ...secureServerExports(net.Server, 'secureConnection', {}),
     TLSSocket,

@@ -89,7 +89,6 @@ describe('a member that is neither pure nor imitated', () => {
     ['fs.promises.mkstemp', "require('fs').promises.mkstemp('a')"],
     ['fs.readFile with the option buffer', "require('fs').readFileSync(__filename, { buffer: Buffer.alloc(999) })"],
     ['module.findPackageJSON', "require('module').findPackageJSON(__filename)"],
-    ['tls.CLIENT_RENEG_LIMIT', "require('tls').CLIENT_RENEG_LIMIT"],
     ['process.setuid', 'process.setuid(1)'],
     ['navigator.locks', "navigator.locks.request('a', () => {})"],
     ['crypto.subtle.encapsulateBits', 'crypto.subtle.encapsulateBits()'],
@@ -103,7 +102,7 @@ describe('a member that is neither pure nor imitated', () => {
   test('is one of these', async () => {
     const body = `const owners = { globalThis, navigator, subtle: crypto.subtle, performance };
       for (const name of ${JSON.stringify(MODULES)}) owners[name] = require('node:' + name);
-      const isRefused = (owner, key) => /^CLIENT_RENEG/.test(key) || owner[key]?.anyMember?.anyOther !== undefined;
+      const isRefused = (owner, key) => owner[key]?.anyMember?.anyOther !== undefined;
       const keysOf = (owner) => [owner, Object.getPrototypeOf(owner) ?? {}].flatMap(Object.getOwnPropertyNames);
       return Object.entries(owners).flatMap(([name, owner]) => {
         const keys = keysOf(owner).filter((key) => !/^(arguments|caller|sessionStorage)$/.test(key) && isRefused(owner, key));
@@ -125,7 +124,7 @@ describe('a member that is neither pure nor imitated', () => {
         "perf_hooks: PerformanceMark createSlidingWindowHistogram",
         "process: addUncaughtExceptionCaptureCallback initgroups setgroups setegid seteuid setgid setuid",
         "sys: throttle setTraceSigInt",
-        "tls: CLIENT_RENEG_LIMIT CLIENT_RENEG_WINDOW getCertificateCompressionAlgorithms convertALPNProtocols",
+        "tls: getCertificateCompressionAlgorithms convertALPNProtocols",
         "util: throttle setTraceSigInt",
         "v8: setHeapProfileNearHeapLimit isStringOneByteRepresentation startHeapProfile",
         "zlib: ZipEntry ZipFile ZipBuffer createZipArchive createZipArchiveSync zipFiles getMaxZipContentSize setMaxZipContentSize",
@@ -151,10 +150,11 @@ test('what a later Node adds is refused, and what it removes is absent', () => {
     'later-node.cjs': `const leak = () => 'the real machine';
       for (const name of ['zlib', 'fs', 'process']) require(name).added = leak;
       Object.defineProperty(globalThis, 'Added', { value: leak, writable: true, configurable: true });
+      require('os').cores = 64;
       delete require('zlib').crc32c;`,
     'main.cjs': `console.log('removed:', 'crc32c' in require('zlib'));
       const owners = { zlib: require('zlib'), fs: require('fs'), process };
-      const uses = { global: () => Added(), twin: () => require('zlib').crc32('a') };
+      const uses = { global: () => Added(), number: () => require('os').cores, twin: () => ({ ...require('os') }) };
       (uses[process.env.USE] ?? (() => owners[process.env.USE].added()))();`,
     'a.yaml': '{ name: a, summary: a, programs: ./main.cjs, nodes: 1, until: 1ms }',
   });
@@ -163,12 +163,13 @@ test('what a later Node adds is refused, and what it removes is absent', () => {
     const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
     return `${status} ${/main\.cjs:\d: n1 uses [\w.]+|removed: \w+/.exec(stderr + stdout)?.[0]}`;
   };
-  expect(['twin', 'zlib', 'fs', 'process', 'global'].map(outcomeOf)).toEqual([
+  expect(['twin', 'zlib', 'fs', 'process', 'global', 'number'].map(outcomeOf)).toEqual([
     '0 removed: false',
     '2 main.cjs:4: n1 uses zlib.added',
     '2 main.cjs:4: n1 uses fs.added',
     '2 main.cjs:4: n1 uses process.added',
     '2 main.cjs:3: n1 uses Added',
+    '2 main.cjs:3: n1 uses os.cores',
   ]);
 });
 

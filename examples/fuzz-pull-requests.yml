@@ -17,7 +17,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - run: npx splitbrain fuzz scenario.yaml --time 5m --out failure --coverage
       - if: always() && hashFiles('failure/lcov.info') != ''

@@ -21,7 +21,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - run: npx splitbrain grade "$ANSWER" --exercise "$EXERCISE" --out feedback
       - if: always() && hashFiles('feedback/*/feedback.txt') != ''

@@ -6,7 +6,7 @@ export function newGoLibraryFiles(name: string): Readonly<Record<string, string>
   return {
     'raft/raft.go': LIBRARY,
     'main.go': ADAPTER,
-    'go.mod': 'module example\n\ngo 1.21\n',
+    'go.mod': 'module example\n\ngo 1.25\n',
     'scenario.yaml': libraryScenario(name, '.'),
     'README.md': readmeFile(name),
     ...Object.fromEntries(goPackageFiles().map(([file, text]) => [`splitbrain/${file}`, text])),

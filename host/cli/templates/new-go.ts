@@ -2,7 +2,7 @@
 export function newGoFiles(name: string): Readonly<Record<string, string>> {
   return {
     'main.go': MAIN,
-    'go.mod': `module example/${name}\n\ngo 1.21\n`,
+    'go.mod': `module example/${name}\n\ngo 1.25\n`,
     'scenario.yaml': scenarioFile(name),
     'README.md': readmeFile(name),
   };

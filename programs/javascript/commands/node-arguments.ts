@@ -15,10 +15,11 @@ const HARMLESS = flagsOf(`(max|min|initial)-.*(space|heap)-size.* stack-size sta
   gc-interval expose-gc (no-?)?(lazy|opt) jitless harmony.* v8-pool-size (no-)?enable-source-maps inspect.* trace-.*
   no-warnings (no|pending)-deprecation disable-warning disable-proto watch.* title report-.* heapsnapshot-.*
   (cpu-|heap-)?prof.* perf-.* abort-on-uncaught-exception no-node-snapshot no-addons use-.*-ca openssl-.* tls-.*
-  dns-result-order icu-data-dir experimental-(strip-types|transform-types|sqlite|fetch|websocket|worker|modules)
+  dns-result-order icu-data-dir experimental-(strip-types|sqlite|fetch|websocket|worker|modules)
   experimental-(json-modules|detect-module|require-module|top-level-await|global-webcrypto|import-meta-resolve)`);
 /** Flags that a simulation ignores, although they can change what a program does. */
-const IGNORED = flagsOf(`unhandled-rejections max-http-header-size (no-)?experimental-(?!loader).* throw-deprecation
+const IGNORED =
+  flagsOf(`unhandled-rejections max-http-header-size (no-)?experimental-(?!loader|transform-types).* throw-deprecation
   es-module-specifier-resolution (no-)?network-family-autoselection.* insecure-http-parser`);
 /** The module loader runs TypeScript without these packages. */
 const TYPESCRIPT_HOOK = /^(tsx|ts-node|esbuild-register|@swc-node\/register)(\/|$)/;
@@ -49,6 +50,8 @@ export interface NodeCall {
   readonly loader: readonly string[];
   /** True for tsx or ts-node, also as a flag of `node`. */
   readonly hasTypeScriptHook: boolean;
+  /** True for the command `node` without a loader, which runs TypeScript by removing its types. */
+  readonly isPlainNode: boolean;
   /** The real paths of the files with variables. */
   readonly envFiles: readonly string[];
   /** Those that the flags name too, but that are private. */
@@ -83,6 +86,8 @@ export function nodeCall(tool: string, words: readonly string[], context: Comman
   const code = printed === undefined ? values('-e', '--eval')[0] : `console.log(eval(${JSON.stringify(printed)}))`;
   const envFiles = paths('--env-file', '--env-file-if-exists').filter((path) => kindOf(path) === 'file');
   const hiddenEnvFiles = envFiles.filter((path) => isHiddenEnvFile(posixPath(path), context.env));
+  const loader = values('--loader', '--experimental-loader');
+  const hasTypeScriptHook = tool !== 'node' || flags.length < allFlags.length;
   return {
     ...(code === undefined
       ? { file: mainFile(tool, args.shift(), context) }
@@ -91,8 +96,9 @@ export function nodeCall(tool: string, words: readonly string[], context: Comman
     execArgv: own.flatMap((flag) => flag.words),
     require: values('-r', '--require').filter((one) => tool === 'node' || one !== 'tsconfig-paths/register'),
     import: values('--import'),
-    loader: values('--loader', '--experimental-loader'),
-    hasTypeScriptHook: tool !== 'node' || flags.length < allFlags.length,
+    loader,
+    hasTypeScriptHook,
+    isPlainNode: !hasTypeScriptHook && loader.length === 0,
     envFiles: envFiles.filter((path) => !hiddenEnvFiles.includes(path)),
     hiddenEnvFiles,
     ignoredFlags: [

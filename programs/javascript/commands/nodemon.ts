@@ -27,8 +27,9 @@ export function supervisedCommand(words: readonly string[], context: CommandCont
     Reflect.get(packageAt(sourcePath(context)) ?? {}, 'nodemonConfig')) as Settings | undefined;
   const exec = flags.get('--exec') ?? flags.get('-x') ?? settings?.exec;
   if (exec === undefined && args.every((one) => one.startsWith('-'))) args.push('.');
+  const runner = args.some((one) => /^[^-].*\.[cm]?tsx?$/.test(one)) ? 'ts-node' : 'node';
   return {
-    line: [exec ?? 'node', ...[...args, ...rest].map(quote)].join(' '),
+    line: [exec ?? runner, ...[...args, ...rest].map(quote)].join(' '),
     context: { ...context, env: { ...context.env, ...settings?.env }, scripts: [...context.scripts, 'nodemon'] },
   };
 }

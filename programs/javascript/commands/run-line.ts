@@ -113,7 +113,7 @@ function* runWords(
   const tool = toolOf(name);
   if (tool !== undefined) return yield* tool(args, context, shell);
   const file = findExecutable(name, context);
-  if (file !== undefined) return yield nodeCall('node', [file, ...args], context);
+  if (file !== undefined) return yield { ...nodeCall('node', [file, ...args], context), isPlainNode: false };
   const hint = 'a simulated host has only node, package scripts and the JavaScript executables of installed packages';
   if (!name.includes('/') && !SCRIPT_EXTENSION.test(name)) throw new CommandError(`${name}: command not found`, hint);
   const path = context.base === undefined ? sourcePath(context, name) : resolve(context.base, name);

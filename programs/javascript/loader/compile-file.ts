@@ -22,6 +22,7 @@ import {
 import { isTypeScript, manifestOf, parseJson, sourceText, type Disk } from './source-files.js';
 import { storedResult } from './stored-result.js';
 import { parse } from './syntax-tree.js';
+import { stripLikeNode } from './typescript/strip-like-node.js';
 import { toJavaScript } from './typescript/to-javascript.js';
 import { nativePath, withSlashes } from '../../../base/node/native-paths.js';
 import { MAYBE_OPERATOR, rewritePowers } from './rewrite-powers.js';
@@ -49,6 +50,8 @@ export interface CompiledEsModule {
   readonly face: Pick<ModuleInterface, 'requests' | 'imports' | 'exports' | 'stars'>;
   readonly isAsync: boolean;
   readonly usesImportMeta: boolean;
+  /** True for TypeScript, unless plain `node` runs it. */
+  readonly followsTsc: boolean;
   /** True for TypeScript outside `"type": "module"`, which tsc and tsx would convert to CommonJS. */
   readonly isCommonJsLike: boolean;
 }
@@ -61,6 +64,7 @@ export type Format = CompiledFile['format'] | undefined;
 interface Version {
   readonly source: string;
   readonly declared: Format;
+  readonly followsTsc: boolean;
   readonly compiled: CompiledFile;
 }
 
@@ -78,21 +82,35 @@ const latest = new Map<string, readonly Version[]>();
  */
 export const compileFile = cachedByPath((file) => compileText(file, sourceText(file), declaredFormat(file)));
 
+/** Like `compileFile`, but runs TypeScript as Node itself does. */
+export const compileFileLikeNode = cachedByPath((file) =>
+  compileText(file, sourceText(file), declaredFormat(file), true),
+);
+
 const javaScriptOf = cachedByPath((file) => {
   const converter = (isModule: boolean) => cachedByPath((text) => toJavaScript(withSlashes(file), text, isModule));
-  return { module: converter(true), other: converter(false) };
+  const stripped = cachedByPath((text) => stripLikeNode(file, text));
+  return { module: converter(true), other: converter(false), stripped };
 });
 
-/** Like `compileFile`, for a text that need not be on the real disk. */
-export function compileText(file: string, text: string, declared: Format): CompiledFile {
-  const source = isTypeScript(file) ? javaScriptOf(file)[declared === 'module' ? 'module' : 'other'](text) : text;
+/**
+ * Like `compileFile`, for a text that need not be on the real disk.
+ *
+ * @param isPlainNode true if TypeScript only loses its types, and then follows the rules of JavaScript
+ */
+export function compileText(file: string, text: string, declared: Format, isPlainNode = false): CompiledFile {
+  const conversion = isPlainNode ? 'stripped' : declared === 'module' ? 'module' : 'other';
+  const source = isTypeScript(file) ? javaScriptOf(file)[conversion](text) : text;
   if (isTypeScript(file)) noteCompilerOutput(file, source);
+  const followsTsc = isTypeScript(file) && !isPlainNode;
   const versions = latest.get(file) ?? [];
-  const known = versions.find((one) => one.source === source && one.declared === declared);
+  const known = versions.find(
+    (one) => one.source === source && one.declared === declared && one.followsTsc === followsTsc,
+  );
   if (known !== undefined) return known.compiled;
-  const compiled = outsideProcess(() => compileSource(file, source, declared));
+  const compiled = outsideProcess(() => compileSource(file, source, declared, followsTsc));
   if (latest.size === FILES_MAX) latest.clear();
-  latest.set(file, [{ source, declared, compiled }, ...versions].slice(0, VERSIONS_MAX));
+  latest.set(file, [{ source, declared, followsTsc, compiled }, ...versions].slice(0, VERSIONS_MAX));
   return compiled;
 }
 
@@ -104,9 +122,7 @@ export function compileWithProbes(file: string, plain: CompiledCommonJs | Compil
     const text = withProbes(file, plain.text, plain.format);
     const scopes = [{ [PROBE]: probeOf(file, plain.text) }];
     const probed =
-      plain.format === 'module'
-        ? compileEsModule(file, text, plain.isCommonJsLike, scopes)
-        : compileCommonJs(file, text, scopes);
+      plain.format === 'module' ? compileEsModule(file, text, plain, scopes) : compileCommonJs(file, text, scopes);
     // The named exports of CommonJS are found in its text.
     return { ...probed, text: plain.text };
   };
@@ -122,21 +138,21 @@ export function declaredFormat(file: string, disk?: Disk): Format {
   return type === 'module' || type === 'commonjs' ? type : undefined;
 }
 
-function compileSource(file: string, source: string, declared: Format): CompiledFile {
+function compileSource(file: string, source: string, declared: Format, followsTsc: boolean): CompiledFile {
   if (declared === 'json') return compileJson(file, source);
   const text = withPortablePowers(file, withCachedBcryptjs(source.replace(/^#!/, '//')));
-  if (declared === 'module') return compileEsModule(file, text, false);
+  if (declared === 'module') return compileEsModule(file, text, { followsTsc, isCommonJsLike: false });
   try {
     return compileCommonJs(file, text);
   } catch (error) {
     if (!(error instanceof LoadFailure)) throw error;
     const hasModuleSyntax = MODULE_SYNTAX.test(error.message);
-    if (declared === 'commonjs' && !isTypeScript(file)) {
+    if (declared === 'commonjs' && !followsTsc) {
       const hint = 'the file is CommonJS: name it .mjs, or set "type": "module" in package.json';
       throw hasModuleSyntax ? new LoadFailure(error.message, { ...error.details, hint }) : error;
     }
     try {
-      return compileEsModule(file, text, isTypeScript(file));
+      return compileEsModule(file, text, { followsTsc, isCommonJsLike: followsTsc });
     } catch (moduleError) {
       throw hasModuleSyntax ? moduleError : error;
     }
@@ -169,7 +185,12 @@ function compileCommonJs(file: string, text: string, scopes: object[] = []): Com
   return { format: 'commonjs', text, run: code === text ? unchanged : compile(file, '', code, parameters, scopes) };
 }
 
-function compileEsModule(file: string, text: string, isCommonJsLike: boolean, scopes: object[] = []): CompiledEsModule {
+function compileEsModule(
+  file: string,
+  text: string,
+  { followsTsc, isCommonJsLike }: Pick<CompiledEsModule, 'followsTsc' | 'isCommonJsLike'>,
+  scopes: object[] = [],
+): CompiledEsModule {
   const { prefix, code, isAsync, usesImportMeta, requests, stars, imports, exports } = rewritten(file, text, () => {
     const program = parse(file, text, 'module');
     const found = new ModuleInterface(program);
@@ -185,7 +206,7 @@ function compileEsModule(file: string, text: string, isCommonJsLike: boolean, sc
   const parameters = [...MODULE_PARAMETERS, ...(isCommonJsLike ? COMMONJS_PARAMETERS : [])];
   const instantiate = compile(file, prefix, code, parameters, scopes);
   announce({ file, code: code.slice(0, -MODULE_END.length), before: prefix.length, after: MODULE_END.length });
-  return { format: 'module', text, instantiate, face, isAsync, usesImportMeta, isCommonJsLike };
+  return { format: 'module', text, instantiate, face, isAsync, usesImportMeta, followsTsc, isCommonJsLike };
 }
 
 /** Parsing takes a third of an application's first start, so the results for packages and bundles are kept on disk. */

@@ -16,7 +16,6 @@ import { createNamespace, type ModuleRecord } from './module-record.js';
 import { queryOf, urlOf, type HookRequest, type RegisteredHooks, type Resolution } from './registered-hooks.js';
 import { isPath } from './resolve-module.js';
 import { withFunctionConstructor } from './rewrite-module.js';
-import { isTypeScript } from './source-files.js';
 import { excusedModule } from './excused-module.js';
 
 /** The operations of the CommonJS loader that ES modules need. */
@@ -174,12 +173,12 @@ export class EsModuleLoader {
     const resolution = this.resolve(request, importer);
     const { id, query } = resolution;
     const known = this.records.get(id + query);
-    if (!('url' in resolution)) checkType(id, request.type, importer);
+    if (!('url' in resolution)) checkType(id, request.type, files.followsTsc(importer.file));
     else if (known === undefined) hooks.load(resolution);
     if (known instanceof EsModule) return known;
     const compiled = this.hasCode(id) ? files.compile(id) : undefined;
     if (compiled?.format === 'module') return this.instantiate(id, query, compiled, added);
-    const isLenient = importer.isCommonJsLike || isTypeScript(compiled?.format === 'json' ? importer.file : id);
+    const isLenient = importer.isCommonJsLike || files.followsTsc(compiled?.format === 'json' ? importer.file : id);
     const key = isLenient ? `lenient ${id}` : id;
     let record = this.records.get(key);
     if (record === undefined) {
@@ -235,7 +234,7 @@ export class EsModuleLoader {
   }
 }
 
-function checkType(id: string, type: unknown, importer: Importer): void {
+function checkType(id: string, type: unknown, isOptional: boolean): void {
   const isJson = id.endsWith('.json');
   if (isJson ? type === 'json' : type === undefined) return;
   if (type !== undefined) {
@@ -245,7 +244,7 @@ function checkType(id: string, type: unknown, importer: Importer): void {
       hint: 'correct the import attribute',
     });
   }
-  if (isTypeScript(importer.file)) return;
+  if (isOptional) return;
   const details = { code: 'ERR_IMPORT_ATTRIBUTE_MISSING', hint: "add with { type: 'json' } to the import" };
   throw new LoadFailure('A JSON module needs an import attribute', details);
 }

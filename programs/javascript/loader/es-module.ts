@@ -2,7 +2,6 @@ import type { CompiledEsModule } from './compile-file.js';
 import { positionAt, syntaxFailure } from './load-failure.js';
 import type { ImportEntry } from './module-interface.js';
 import { Binding, createNamespace, ModuleRecord } from './module-record.js';
-import { isTypeScript } from './source-files.js';
 
 type Setter = (value: unknown) => void;
 type Body = Iterator<unknown> | AsyncIterator<unknown>;
@@ -123,6 +122,6 @@ export class EsModule extends ModuleRecord {
 
   /** If a file is compiled on its own, the import of a type remains when it is exported again. */
   private mayBeType(entry: ImportEntry): boolean {
-    return isTypeScript(this.file) && [...this.compiled.face.exports.values()].includes(entry);
+    return this.compiled.followsTsc && [...this.compiled.face.exports.values()].includes(entry);
   }
 }

@@ -30,6 +30,7 @@ import { RequireResolver } from './require-resolver.js';
 import { isBuiltIn } from './resolve-module.js';
 import { excusedModule } from './excused-module.js';
 import { isTypeScript } from './source-files.js';
+import { noteStart } from './typescript/plain-node.js';
 import { withRealCase } from '../fs/letter-case.js';
 import { noteAssertionLibrary } from './assertion-library.js';
 
@@ -47,6 +48,8 @@ export interface Startup {
   /** The values of `--import`. */
   readonly import?: readonly string[];
   readonly hasTypeScriptHook?: boolean;
+  /** True for the command `node` without a loader. */
+  readonly isPlainNode?: boolean;
   /** The value of `--eval`, which runs as if it were in the main file. */
   readonly code?: string | undefined;
 }
@@ -308,5 +311,6 @@ export async function runMain(process: SimulatedProcess, path: string, startup: 
 
 /** Like `runMain`, but creates no promise for a CommonJS file, so that it can run while its parent is blocked. */
 export function startMain(process: SimulatedProcess, path: string, startup: Startup): unknown {
+  noteStart(process, startup.isPlainNode === true);
   return new ModuleLoader(process).start(mainPath(path), startup);
 }

@@ -3,12 +3,7 @@ import { library } from '../libraries.js';
 import { forEachChild } from '../syntax-tree.js';
 
 export interface FoundSyntax {
-  readonly syntax:
-    | 'a decorator'
-    | 'an accessor field'
-    | 'a using declaration'
-    | 'a namespace with values'
-    | 'a JSX pragma';
+  readonly syntax: 'a decorator' | 'an accessor field' | 'a namespace with values' | 'a JSX pragma';
   readonly line: number;
 }
 
@@ -42,8 +37,6 @@ export function syntaxForTsc(file: string, text: string): FoundSyntax[] {
 function foundIn(program: AnyNode, code: string): FoundSyntax[] {
   const found: FoundSyntax[] = [];
   const visit = (node: AnyNode): void => {
-    if (node.type === 'VariableDeclaration' && node.kind.endsWith('using'))
-      found.push({ syntax: 'a using declaration', line: lineAt(code, node.start) });
     if (namespaceBody(node)?.some((inner) => inner.type !== 'EmptyStatement' && namespaceBody(inner) === undefined))
       found.push({ syntax: 'a namespace with values', line: lineAt(code, node.start) });
     forEachChild(node, visit);

@@ -14,8 +14,8 @@ import { compileWithSucrase, type ModuleFormat } from './with-sucrase.js';
 // file alone, and running tsc on its project. Each file gets the first that yields the meaning which tsc gives it.
 // If tsc is not installed, sucrase compiles what it can.
 
-/** Sucrase drops namespaces together with their values, and leaves `using` to Node, which may not have it. */
-const NEEDS_TSC = /(^|[;{}])\s*((export\s+)?(namespace|module)\s+[\w$.]+\s*\{|(await\s+)?using\s+[\w$]+\s*[=:])/m;
+/** Sucrase drops namespaces together with their values. */
+const NEEDS_TSC = /(^|[;{}])\s*(export\s+)?(namespace|module)\s+[\w$.]+\s*\{/m;
 /** Matches `import * as express from 'express'` with a later `express()`. */
 const CALLS_NAMESPACE = /^import \* as (\w+) from\b[^]*?[^\w.]\1\(/m;
 const DECORATOR = /(^|[(,;{}]|export|default)\s*@[\w$(]/m;

@@ -70,7 +70,6 @@ describe('without the compiler, a program', () => {
   test.each([
     [DECORATED, `main.ts:2: a decorator ${NEEDS}`],
     ['class A {\n  accessor size = 1;\n}', `main.ts:2: an accessor field ${NEEDS}`],
-    ['{\n  using file = null;\n}', `main.ts:2: a using declaration ${NEEDS}`],
     ['\nnamespace A { export namespace B { export const c = 1; } }', `main.ts:2: a namespace with values ${NEEDS}`],
     ['console.log(Level.High);', `main.ts: Level, which may be a const enum of another file, ${NEEDS}`],
   ])('is refused for %s', async (main, message) => {
@@ -78,6 +77,11 @@ describe('without the compiler, a program', () => {
       message: expect.stringContaining(message),
       hint: 'run npm install --save-dev typescript@6',
     });
+  });
+
+  test('can have a using declaration, which Node runs itself', async () => {
+    const main = '{ using file: Disposable = { [Symbol.dispose]: () => console.log(2) }; console.log(1); }';
+    expect(printed(await runPrograms({ 'main.ts': main, 'tsconfig.json': config({}) }))).toEqual(['1', '2']);
   });
 
   test('beside TypeScript 7 is told to add version 6 under another name', async () => {
@@ -102,6 +106,7 @@ describe('without the compiler, a scenario file', () => {
     ['assigned fields', `${ASSIGNED_FIELDS} export const given = new Derived(2).doubled;`, { target: 'es2020' }, 4],
     ['a parameter property', 'class A { constructor(readonly n: number) {} } export const given = new A(2).n;', {}, 2],
     ['an experimental decorator', `export let given = 0; ${DECORATED}`, { experimentalDecorators: true }, 3],
+    ['a using declaration', 'export let given = 0; { using a = { [Symbol.dispose]: (): number => given++ }; }', {}, 1],
     ['the word "using" in a string', `export const given = 'using quorum: 3';`, {}, 'using quorum: 3'],
   ])('can have %s', async (_, main, options, expected) => {
     expect((await load(main, options))['given']).toBe(expected);

@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import { abortError, requireFunction } from '../globals/node-error.js';
 import { startTimer } from '../globals/scheduling.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
-import type { Referenced, Timeout } from '../process/timers.js';
+import { Immediate, type Referenced, type Timeout } from '../process/timers.js';
 import { moduleCopy } from './module-copy.js';
 
 type Options = { readonly signal?: AbortSignal | undefined; readonly ref?: boolean } | undefined;
@@ -27,7 +27,8 @@ export function timerFunctions(process: SimulatedProcess): object {
     if (typeof timer === 'number' || typeof timer === 'string') process.timers.find(Number(timer))?.close();
     else timer?.close?.();
   };
-  const clearImmediate = (immediate?: Partial<Disposable> | null): void => immediate?.[Symbol.dispose]?.();
+  const clearImmediate = (immediate: unknown): void =>
+    immediate instanceof Immediate ? immediate[Symbol.dispose]() : undefined;
   return {
     setTimeout: Object.assign(starter('setTimeout'), { [promisify.custom]: promises.setTimeout }),
     setImmediate: Object.assign(setImmediate, { [promisify.custom]: promises.setImmediate }),

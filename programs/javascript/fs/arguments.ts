@@ -87,7 +87,7 @@ export function toReadPosition(value: unknown): number | null {
   if (value === undefined || value === null) return null;
   if (typeof value === 'number') return toPosition(toInteger(value, 'position', -1));
   if (typeof value !== 'bigint') throw invalidType('position', 'of type bigint or integer', value);
-  if (BigInt.asIntN(64, value) !== value) throw outOfRange('position', `>= ${-(2n ** 63n)} && < ${2n ** 63n}`, value);
+  if (value < -1n || value >= 2n ** 63n) throw outOfRange('position', `>= -1 && < ${2n ** 63n}`, value);
   return value < 0 ? null : Number(value);
 }
 

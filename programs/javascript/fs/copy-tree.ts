@@ -66,6 +66,7 @@ function* copy(files: Descriptors, from: string, to: string, options: CopyOption
   if (source instanceof Directory) {
     if (!options.recursive) throw problem('EISDIR', `${from} is a directory (not copied)`, from);
     if (target === undefined) yield* mkdir(files, to);
+    else if (options.errorOnExist && !options.force) throw problem('CP_EEXIST', `${to} already exists`, to);
     for (const [name] of systemCall('opendir', () => paths.listUnsorted(paths.openDirectory(from), from), from))
       yield* copy(files, posix.join(from, name), posix.join(to, name), options);
     if (target === undefined) yield* chmod(files, to, source.permissions);
@@ -100,9 +101,10 @@ function* copyLink(
   const resolved = paths.resolve(posix.dirname(from), source.target);
   if (target instanceof Symlink) {
     const old = paths.resolve(posix.dirname(to), target.target);
-    if (`${old}/`.startsWith(`${resolved}/`))
+    const isDirectory = paths.probe(from) instanceof Directory;
+    if (isDirectory && `${old}/`.startsWith(`${resolved}/`))
       throw problem('CP_EINVAL', `cannot copy ${resolved} to a subdirectory of self ${old}`, to);
-    if (resolved.startsWith(`${old}/`))
+    if (isDirectory && resolved.startsWith(`${old}/`))
       throw problem('CP_SYMLINK_TO_SUBDIRECTORY', `cannot overwrite ${old} with ${resolved}`, to);
     yield* unlink(files, to);
   }

@@ -77,7 +77,7 @@ function callbackForm(process: SimulatedProcess, name: string): AnyFunction {
       if (isTransfer) return callback(null, ...(result as Transfer));
       return result === undefined ? callback(null) : callback(null, result);
     };
-    start(process, name, args, succeed, callback);
+    start(process, name, args, succeed, (error) => callback(error));
   };
   if (!isTransfer) return form;
   return Object.assign(form, { [promisify.custom]: (...args: unknown[]) => promised(process, name, args) });

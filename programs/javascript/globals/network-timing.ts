@@ -33,7 +33,8 @@ export function timeNetwork(process: SimulatedProcess, start: Start): void {
 
 function detailOf({ request, response }: Exchange): object {
   const headersOf = (message: Message): unknown => message['headers'] ?? (message as OutgoingMessage).getHeaders();
-  const { method, protocol, host, path, url = `${String(protocol)}//${String(host)}${String(path)}` } = request;
+  const authority = (): string => String((request as OutgoingMessage).getHeader('host') ?? request['host']);
+  const { method, protocol, path, url = `${String(protocol)}//${authority()}${String(path)}` } = request;
   const { statusCode, statusMessage } = response;
   return {
     req: { method, url, headers: headersOf(request) },

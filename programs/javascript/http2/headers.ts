@@ -38,7 +38,8 @@ export function isConnectionHeader(name: string, value: string): boolean {
 /** Copies the `headers` argument of a method. It can also be a list of alternating names and values. */
 export function copyHeaders(given: unknown): HeaderObject {
   if (!Array.isArray(given)) return Object.assign(emptyHeaders(), optionalObject(given as object, 'headers'));
-  const headers = Object.assign(emptyHeaders(), { [sensitiveKey()]: Reflect.get(given, sensitiveKey()) as unknown });
+  const headers = emptyHeaders();
+  if (sensitiveKey() in given) headers[sensitiveKey()] = Reflect.get(given, sensitiveKey());
   for (let index = 0; index < given.length; index += 2) {
     const [name, value] = [String(given[index]), given[index + 1] as unknown];
     headers[name] = name in headers ? [headers[name], value].flat() : value;

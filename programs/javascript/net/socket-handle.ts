@@ -22,6 +22,9 @@ const KEEP_ALIVE_DEFAULT_S = 7200;
 /** A connect that fails without any packet takes this long, so that a loop of retries lets time pass. */
 export const FAILURE_TIME: Micros = US_PER_MS;
 
+/** An HTTP agent gives an idle socket this reader, which closes it if data comes that no request has asked for. */
+const IDLE_AGENT_READER = 'freeSocketOnReadGuard';
+
 /** Node's `net.Socket`, with the undocumented members that its handle needs. */
 export interface NodeSocket extends Socket {
   _handle: unknown;
@@ -46,6 +49,8 @@ export const polled: { socket: Socket | null } = { socket: null };
 export class SocketHandle extends Referenced {
   /** Node keeps this field up to date, but `readStart` and `readStop` decide whether data is delivered. */
   reading = false;
+  /** Node's reader depends on native state, so it is never called. Its name shows what Node would do with data. */
+  onread: { readonly name: string } | undefined;
   bytesRead = 0;
   bytesWritten = 0;
   readonly fd = -1;
@@ -326,6 +331,10 @@ export class SocketHandle extends Referenced {
     const bytes = connection.read(target?.length ?? READ_BYTES_MAX);
     if (bytes === null && !connection.hasPeerEnded && connection.error === null) return false;
     socket._unrefTimer();
+    if (bytes !== null && this.onread?.name === IDLE_AGENT_READER) {
+      socket.destroy();
+      return false;
+    }
     if (bytes !== null) {
       this.bytesRead += bytes.length;
       const wantsMore = target === null ? push(socket, bytes) : fillUserBuffer(socket, target, bytes);

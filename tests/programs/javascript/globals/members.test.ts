@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { REAL_MEMBERS } from '../../../../programs/javascript/built-ins/real-members.js';
 import { IMITATED_GLOBALS, REAL_GLOBALS } from '../../../../programs/javascript/globals/unknown-globals.js';
 import { folderWith, runPrograms } from '../../programs.js';
-import { evaluate } from './results.js';
+import { evaluate, inFreshNode } from './results.js';
 
 const COMMAND = fileURLToPath(new URL('../../../../bin/splitbrain.js', import.meta.url));
 const SHARED_MEMBERS = fileURLToPath(new URL('shared-members.cjs', import.meta.url));
@@ -13,15 +13,6 @@ const SHARED_MEMBERS = fileURLToPath(new URL('shared-members.cjs', import.meta.u
 /** These modules are refused as a whole. Loading most of them has effects, so the simulator never reads their members. */
 const REFUSED = /^(_tls_\w+|domain|ffi|repl|test|test\/reporters|trace_events|wasi)$/;
 const MODULES = builtinModules.map((name) => name.replace('node:', '')).filter((name) => !REFUSED.test(name));
-
-/** Runs the body of an async function in a Node to which no test runner has added anything. */
-function inFreshNode(body: string): unknown {
-  const main = `(async () => { ${body} })().then((result) => process.stdout.write(JSON.stringify(result)));`;
-  const cwd = folderWith({ 'main.cjs': main });
-  const { stdout, stderr } = spawnSync(process.execPath, ['main.cjs'], { cwd, encoding: 'utf8' });
-  expect(stdout, stderr).not.toBe('');
-  return JSON.parse(stdout);
-}
 
 /** Lists the public members of each module, and of each imitated object with its prototypes, as `owner.name`. */
 const MEMBERS = `
@@ -171,50 +162,4 @@ test('what a later Node adds is refused, and what it removes is absent', () => {
     '2 main.cjs:3: n1 uses Added',
     '2 main.cjs:3: n1 uses os.cores',
   ]);
-});
-
-test.each([
-  ['Temporal in vm', "isNow(require('vm').runInNewContext('Temporal.Now.instant().epochMilliseconds'))"],
-  [
-    'Intl in vm',
-    "require('vm').runInNewContext('new Intl.DateTimeFormat().format()') === new Intl.DateTimeFormat().format()",
-  ],
-  [
-    'DONT_CONTEXTIFY',
-    "((vm) => isNow(vm.runInContext('Date.now()', vm.createContext(vm.constants.DONT_CONTEXTIFY))))(require('vm'))",
-  ],
-  ['File of node:buffer', "isNow(new (require('buffer').File)([], 'a').lastModified)"],
-  ['Database', "new (require('node:sqlite').Database)(':memory:').prepare('select 42 as a').get().a"],
-  ['the constants of SQLite', "require('node:sqlite').constants.SQLITE_DENY"],
-  [
-    'Stats.mtimeInstant',
-    "(fs.writeFileSync('a', ''), fs.utimesSync('a', 1, 2.5), String(fs.statSync('a').mtimeInstant))",
-  ],
-  [
-    'using Dir',
-    "(() => { let dir; { using one = (dir = fs.opendirSync('.')); } try { dir.readSync(); } catch (error) { return error.code; } })()",
-  ],
-  [
-    'using monitorEventLoopDelay',
-    "(() => { const delay = require('perf_hooks').monitorEventLoopDelay(); { using one = delay; one.enable(); } return delay.disable(); })()",
-  ],
-  ['process.unref', '((timer) => (process.unref(timer), timer.hasRef()))(setTimeout(() => {}, 1))'],
-  ['process.features', '[process.features.typescript, process.features.require_module]'],
-  ['toJSON of a mark', "performance.mark('a', { startTime: 1 }).toJSON()"],
-  ['SHA-3', "Buffer.from(await crypto.subtle.digest('SHA3-256', new Uint8Array(1))).toString('hex')"],
-  ['the timeout for an address', "require('net').getDefaultAutoSelectFamilyAttemptTimeout()"],
-  ['styleText', "[true, false].map((validateStream) => require('util').styleText('red', 'a', { validateStream }))"],
-  ['console.createTask', "console.createTask('a').run(() => 7)"],
-  ['module.constants', "require('module').constants"],
-  [
-    'zstd in fetch',
-    `await new Promise((resolve) => {
-      const headers = { 'content-encoding': 'zstd', connection: 'close' };
-      const server = require('http').createServer((_, response) => response.writeHead(200, headers).end(require('zlib').zstdCompressSync('hello')));
-      server.listen(0, '127.0.0.1', async () => (resolve(await (await fetch('http://127.0.0.1:' + server.address().port)).text()), server.close()));
-    })`,
-  ],
-])('%s gives the result of real Node', async (_, expression) => {
-  const body = `const fs = require('fs'); const isNow = (ms) => Math.abs(ms - Date.now()) < 5000; return ${expression};`;
-  expect(await evaluate(body)).toEqual(inFreshNode(body));
 });

@@ -1,6 +1,7 @@
+import { spawnSync } from 'node:child_process';
 import { expect } from 'vitest';
 import type { RunOptions } from '../../../../harness/index.js';
-import { printed, runPrograms, type Setup } from '../../programs.js';
+import { folderWith, printed, runPrograms, type Setup } from '../../programs.js';
 
 /** Returns the lines that a program prints, and checks that it does not fail. */
 export async function output(text: string, setup?: Setup, options?: Partial<RunOptions>): Promise<string[]> {
@@ -19,4 +20,13 @@ export async function evaluate(body: string, setup?: Setup, options?: Partial<Ru
 export async function evaluateReally(body: string): Promise<unknown> {
   const run = new Function('require', `return (async () => { ${body} })();`) as (load: unknown) => Promise<unknown>;
   return JSON.parse(JSON.stringify(await run(process.getBuiltinModule)));
+}
+
+/** Runs the body of an async function in a Node to which no test runner has added anything. */
+export function inFreshNode(body: string): unknown {
+  const main = `(async () => { ${body} })().then((result) => process.stdout.write(JSON.stringify(result)));`;
+  const cwd = folderWith({ 'main.cjs': main });
+  const { stdout, stderr } = spawnSync(process.execPath, ['main.cjs'], { cwd, encoding: 'utf8' });
+  expect(stdout, stderr).not.toBe('');
+  return JSON.parse(stdout);
 }

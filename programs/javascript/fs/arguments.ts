@@ -18,6 +18,7 @@ const ESCAPED_BYTE = /([\udc80-\udcff])/u;
 /** The options of all functions. Each function reads the ones that it knows. */
 export interface Options {
   readonly encoding?: BufferEncoding | 'buffer' | null;
+  readonly buffer?: unknown;
   readonly flag?: unknown;
   readonly mode?: unknown;
   readonly flush?: unknown;
@@ -86,7 +87,7 @@ export function toReadPosition(value: unknown): number | null {
   if (value === undefined || value === null) return null;
   if (typeof value === 'number') return toPosition(toInteger(value, 'position', -1));
   if (typeof value !== 'bigint') throw invalidType('position', 'of type bigint or integer', value);
-  if (BigInt.asIntN(64, value) !== value) throw outOfRange('position', `>= ${-(2n ** 63n)} && < ${2n ** 63n}`, value);
+  if (value < -1n || value >= 2n ** 63n) throw outOfRange('position', `>= -1 && < ${2n ** 63n}`, value);
   return value < 0 ? null : Number(value);
 }
 

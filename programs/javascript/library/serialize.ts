@@ -52,8 +52,11 @@ function copy(value: unknown, depth: number, onFields?: FieldsListener): Plain {
 function copyObject(value: object, depth: number, onFields?: FieldsListener): Plain {
   if (depth > DEPTH_MAX) throw new Unserializable(`a cycle, or more than ${DEPTH_MAX} levels,`);
   if (Array.isArray(value)) {
-    const items: Plain[] = [];
-    for (const item of value) items.push(copyPart(items.length, item ?? null, depth, onFields));
+    const items = [...(value as Plain[])];
+    for (let i = 0; i < items.length; i++) {
+      const item = items[i];
+      if (!Number.isFinite(item)) items[i] = copyPart(i, item ?? null, depth, onFields);
+    }
     return items;
   }
   if (isBytes(value)) return copyBytes(value);

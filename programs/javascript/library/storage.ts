@@ -1,5 +1,4 @@
 import { formatPlain, formatValue } from '../../../engine/content/format-plain.js';
-import type { Plain } from '../../../engine/protocol/shape.js';
 import type { Device, Host } from '../../system/host.js';
 import { descriptors, unwindIfEnded } from '../fs/operations.js';
 import { durationOf, noteInstantSync } from '../fs/task.js';
@@ -10,15 +9,10 @@ import type { SimulatedProcess } from '../process/simulated-process.js';
 import type { ProgramStorage } from '../program-hooks.js';
 import { Journal } from './journal.js';
 import { serialize } from './serialize.js';
+import type { Change, StorageState } from './storage-state.js';
 import { bytesInWords } from '../../../engine/programs/bytes-in-words.js';
 
 const SHOWN_LENGTH_MAX = 110;
-
-/** A record of the journal: the name of a method, and its arguments. */
-type Change =
-  | readonly [method: 'set', key: string, value?: Plain]
-  | readonly [method: 'append', ...records: Plain[]]
-  | readonly [method: 'truncate', length: number];
 
 /** An asynchronous call that has not completed. */
 interface PendingCall {
@@ -59,8 +53,8 @@ export function storageOf(process: SimulatedProcess, requireOwner: () => Simulat
     if (Number.isSafeInteger(length) && length >= 0) return ['truncate', length];
     throw hookMistake(process, `splitbrain.storage: expected an integer ≥ 0 as the length, got ${formatValue(length)}`);
   };
-  const value = (key: string): never => serialize(store().values.get(key)) as never;
-  const records = (): never => serialize(store().log) as never;
+  const value = (key: string): never => serialize(store().state.values.get(key)) as never;
+  const records = (): never => serialize(store().state.log) as never;
   return {
     get: (key) => store().readLater(value.bind(null, checkedKey(key))),
     getSync: (key) => value(checkedKey(key)),
@@ -81,8 +75,7 @@ function openStore(process: SimulatedProcess): Store {
 
 /** The durable values and log of a process. Changes are atomic, and become durable in the order of their calls. */
 class Store {
-  readonly values = new Map<string, Plain>();
-  readonly log: Plain[] = [];
+  readonly state: StorageState;
   private readonly host: Host;
   private readonly journal: Journal;
   private readonly pending: PendingCall[];
@@ -91,7 +84,7 @@ class Store {
     this.host = process.host;
     this.pending = this.host.device(PendingCalls).calls;
     this.journal = new Journal(process.local(descriptors));
-    for (const change of this.journal.recover()) this.apply(change as Change);
+    this.state = this.journal.recover();
   }
 
   writeNow(change: Change): void {
@@ -136,14 +129,8 @@ class Store {
 
   private commit(change: Change): void {
     this.journal.append(change);
-    this.apply(change);
+    this.state.apply(change);
     this.trace(change, 'durable');
-  }
-
-  private apply(change: Change): void {
-    if (change[0] === 'set') this.values.set(change[1], change[2]);
-    else if (change[0] === 'append') this.log.push(...change.slice(1));
-    else this.log.splice(change[1]);
   }
 
   private trace(change: Change, result: 'pending' | 'durable'): void {

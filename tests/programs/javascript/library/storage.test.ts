@@ -31,3 +31,34 @@ test('a write that a power failure interrupts is kept whole or not at all', asyn
     outcomes.add(printed(await restart('storage.appendSync(1, 2)', [crash], String(seed))).at(-1));
   expect(outcomes).toEqual(new Set(["undefined [ 'new' ]", "undefined [ 1, 2, 'new' ]"]));
 });
+
+test.each([
+  ["storage.setSync('a', [-0])", "[ 0 ] [ 'new' ]"],
+  ["storage.appendSync(new Uint8Array([1])); storage.setSync('a', 2)", "2 [ <Buffer 01>, 'new' ]"],
+  ["storage.setSync('a', 1n); storage.setSync('b', 'é'.repeat(200_000))", "1n [ 'new' ]"],
+])('after %s, a restart reads %s, as the file has it', async (writes, expected) => {
+  expect(printed(await restart(writes)).at(-1)).toBe(expected);
+});
+
+/** Each start prints the log, changes its copy, and adds a record. */
+const COUNTER = `const { storage } = splitbrain;
+try {
+  const records = storage.recordsSync();
+  console.log(JSON.stringify(records));
+  records.forEach((record) => record.n++);
+  storage.appendSync({ n: records.length });
+} catch (error) { console.log(error.message); }`;
+const crashAt = (at: string) => ({ do: 'crash', target: 'n1', at, for: '10ms', scope: 'machine' }) as const;
+
+test.each([
+  ['nothing', {}, '[{"n":0},{"n":1}]'],
+  ['a wipe', { faults: [{ ...crashAt('150ms'), disk: 'wiped' }] }, '[{"n":0}]'],
+  ['syncs that lie', { disk: { lyingSync: 1 }, faults: [{ ...crashAt('150ms'), unsynced: 'lost' }] }, '[]'],
+  ['damage', { faults: [{ do: 'disk', how: 'corrupt', target: 'n1', at: '150ms' }] }, /^EIO: record [12] of/],
+] as const)(
+  'a later restart sees the effect of %s on records that it has read before',
+  async (_, setup: Setup, expected) => {
+    const faults = [crashAt('100ms'), ...(setup.faults ?? []), crashAt('200ms')];
+    expect(printed(await runPrograms(COUNTER, { ...setup, faults })).at(-1)).toMatch(expected);
+  },
+);

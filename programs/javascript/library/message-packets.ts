@@ -1,8 +1,8 @@
 import { isObject } from '../../../base/objects.js';
+import { put } from '../../../engine/content/content-copier.js';
 import type { Packet } from '../../../engine/programs/operating-system.js';
 import type { Plain } from '../../../engine/protocol/shape.js';
 import { TYPE_NAME } from '../../system/labels/label-datagram.js';
-import { serialize } from './serialize.js';
 
 /** The engine reads these fields of a packet, so a message that has one of them is wrapped. */
 const RESERVED_FIELDS = ['via', 'decoded', '$envelope'];
@@ -53,11 +53,16 @@ export function toPacket(message: Plain, label: string, envelope: Envelope | und
   return packet as MessagePacket;
 }
 
-/** Returns a copy of a packet's message, because the network may deliver the packet again. */
+/** Returns the message of a packet, with which it shares its parts. The engine copies a packet for each delivery. */
 export function messageIn(packet: MessagePacket): unknown {
   const { $envelope: envelope } = packet;
-  if (envelope === undefined) return serialize(packet);
-  if (envelope.form === 'wrapped') return serialize(packet['value']);
+  if (envelope === undefined) return packet;
+  if (envelope.form === 'wrapped') return packet['value'];
   const type = envelope.form === 'labelled' ? envelope.ownType : packet.type;
-  return serialize({ ...packet, type, $envelope: undefined });
+  const message: Record<string, Plain> = {};
+  for (const key in packet) {
+    const field = key === 'type' ? type : packet[key];
+    if (key !== '$envelope' && field !== undefined) put(message, key, field);
+  }
+  return message;
 }

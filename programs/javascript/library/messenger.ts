@@ -81,7 +81,7 @@ class Messenger {
     return new Promise((resolve, reject) => {
       const expire = (): void => {
         open.delete(id);
-        reject(Object.assign(new Error(`${to} did not answer ${type} within ${timeoutMs} ms`), { code: 'ETIMEDOUT' }));
+        reject(timeoutError(`${to} did not answer ${type} within ${timeoutMs} ms`));
       };
       const delay = Math.ceil(timeoutMs * US_PER_MS);
       const description = `${timeoutMs} ms without an answer to ${type} from ${to}`;
@@ -148,6 +148,15 @@ class Messenger {
     const problem = problemWithOptions(options, hook === 'request');
     if (problem !== undefined) throw hookMistake(this.process, `splitbrain.${hook}: ${problem}`);
   }
+}
+
+/** The stack of a timer has no frame of the program, so collecting its frames would only take time. */
+function timeoutError(message: string): Error {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  const error = new Error(message);
+  Error.stackTraceLimit = stackTraceLimit;
+  return Object.assign(error, { code: 'ETIMEDOUT' });
 }
 
 function problemWithOptions(options: unknown, hasTimeout: boolean): string | undefined {

@@ -97,3 +97,12 @@ test('a datagram is labelled with a nested type', async () => {
   const main = `require('node:dgram').createSocket('udp4').send('{"from":1,"message":{"type":"ask"}}', 7, 'n2');`;
   expect(labelsOf(await runPrograms(main, { nodes: 2 }))).toEqual(['ask']);
 });
+
+test.each(["{ type: 'Add', list: [] }", '{ list: [] }', "{ via: 'me', list: [] }"])(
+  'a handler that changes %s does not change its duplicate',
+  async (message) => {
+    const handler = '({ list }) => console.log(list.push(0))';
+    const run = await exchange(`splitbrain.send('n2', ${message});`, handler, { network: { duplicate: 1 } });
+    expect(printed(run)).toEqual(['1', '1']);
+  },
+);

@@ -4,9 +4,10 @@ import { formatValue } from '../../../engine/content/format-plain.js';
 import type { Micros, Plain, StackFrame } from '../../../engine/index.js';
 import { VOTED_MARK, voteText } from '../../../engine/programs/election-rules.js';
 import type { Device, Host } from '../../system/host.js';
-import { ownFrame } from '../process/call-site.js';
+import { ownFrameAt } from '../process/call-site.js';
 import { hookMistake, serializedArgument } from '../process/hook-mistake.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
+import type { ProgramHooks } from '../program-hooks.js';
 
 interface Vote {
   readonly candidate: string;
@@ -16,14 +17,16 @@ interface Vote {
   readonly frame: StackFrame | undefined;
 }
 
-/** Implements `splitbrain.voted`. */
-export function reportVote(process: SimulatedProcess, givenTerm: unknown, givenCandidate: unknown): void {
+type Hook = ProgramHooks['voted'];
+
+/** Implements `splitbrain.voted`, which is `hook`. */
+export function reportVote(process: SimulatedProcess, givenTerm: unknown, givenCandidate: unknown, hook: Hook): void {
   if ((givenCandidate ?? '') === '') return;
   if ((givenTerm ?? '') === '')
     throw hookMistake(process, `splitbrain.voted: expected a term such as 3, got ${formatValue(givenTerm)}`);
   const term = serializedArgument(process, 'the term', givenTerm);
   const candidate = serializedArgument(process, 'the candidate', givenCandidate);
-  if (process.end === null) process.host.device(Votes).add(term, candidate);
+  if (process.end === null) process.host.device(Votes).add(term, candidate, hook);
 }
 
 /** The votes of one node. They outlive its processes, but not the data on its disk. */
@@ -43,11 +46,11 @@ export class Votes implements Device {
     this.byTerm.clear();
   }
 
-  add(term: Plain, candidate: Plain): void {
+  add(term: Plain, candidate: Plain, hook: Hook): void {
     const { name, machine, cluster, starts } = this.host;
     const earlier = this.byTerm.get(voteText(term));
     if (earlier?.candidate === voteText(candidate)) return;
-    const vote = { candidate: voteText(candidate), time: cluster.now(), incarnation: starts, frame: ownFrame() };
+    const vote = { candidate: voteText(candidate), time: cluster.now(), incarnation: starts, frame: ownFrameAt(hook) };
     this.byTerm.set(voteText(term), vote);
     machine.mark(VOTED_MARK, { term, candidate });
     if (earlier === undefined) return;

@@ -78,6 +78,11 @@ export function ownFrame(): StackFrame | undefined {
   return programFrames(false).find(isOwn);
 }
 
+/** Like `ownFrame` during a call of `hook`. It reads only one frame if the program itself has called the hook. */
+export function ownFrameAt(hook: (...args: never[]) => unknown): StackFrame | undefined {
+  return programFrames(false, stackSites(1, hook)).find(isOwn) ?? ownFrame();
+}
+
 /** Describes the innermost program code on the stack. If that is in a package, it adds the program's own call. */
 export function callSite(): string | undefined {
   const near = programFrames(true, stackSites(NEAR_FRAMES, callSite));

@@ -47,7 +47,9 @@ export function programHooks(process: SimulatedProcess): ProgramHooks {
     document: (read) => ownProcess('document').local(documentOf).register(read),
     applied: (index, command) => ownProcess('applied').local(exposedReplica).applied(index, command),
     installedSnapshot: (index) => ownProcess('installedSnapshot').local(exposedReplica).installedSnapshot(index),
-    voted: (term, candidate) => reportVote(ownProcess('voted'), term, candidate),
+    voted: function voted(term, candidate) {
+      reportVote(ownProcess('voted'), term, candidate, voted);
+    },
     exposeConfiguration: (read) => exposeConfiguration(ownProcess('exposeConfiguration'), read),
     // A shared function would carry the properties that a program adds to it into later runs.
     redirect: (to) => redirect(to),

@@ -164,3 +164,12 @@ if (splitbrain.id === 'n1') messages.forEach((message, i) => setTimeout(() => sp
   const { keySteps } = await inMacrotask(() => keyFindingsOf(scenario, repro, {}));
   expect(keySteps.find(({ says }) => says.includes('Append'))?.source.line).toBe(4);
 });
+
+test("a vote that a package reports has the line of the program's own call", async () => {
+  const files = {
+    'node.js': "const vote = require('ballot');\nvote('a');\nvote('b');",
+    'node_modules/ballot/index.js': 'module.exports = (candidate) => splitbrain.voted(1, candidate);',
+  };
+  const { violations } = await run(scenarioOf(files, { define: { library: true, consensus: ['vote'] } }));
+  expect(violations[0]!.message).toMatch(/\(node.js:2\), and for b at .* \(node.js:3\)/);
+});

@@ -1,7 +1,8 @@
 import type { CompiledEsModule } from './compile-file.js';
 import { positionAt, syntaxFailure } from './load-failure.js';
 import type { ImportEntry } from './module-interface.js';
-import { Binding, createNamespace, ModuleRecord } from './module-record.js';
+import { Binding, ModuleRecord, type Names } from './module-record.js';
+import { createNamespace } from './create-namespace.js';
 import { isTypeScript } from './source-files.js';
 
 type Setter = (value: unknown) => void;
@@ -66,6 +67,7 @@ export class EsModule extends ModuleRecord {
     const entry = this.compiled.face.exports.get(name);
     if (typeof entry === 'number') return this.variables[entry];
     if (entry?.name === null) return this.imported(entry);
+    if (entry === undefined && this.compiled.face.stars.length === 0) return undefined;
     if (reExports.has(name)) return reExports.get(name);
     reExports.set(name, undefined);
     const found = entry === undefined ? this.starBinding(name) : this.imported(entry);
@@ -74,11 +76,12 @@ export class EsModule extends ModuleRecord {
     return found;
   }
 
-  exportedNames(visited: Set<ModuleRecord>): string[] {
-    if (visited.has(this)) return [];
-    visited.add(this);
-    const { exports, stars } = this.compiled.face;
-    return [...exports.keys()].concat(...stars.map((request) => this.dependencies[request]!.exportedNames(visited)));
+  declaredNames(): Names {
+    return this.compiled.face.exports;
+  }
+
+  override starSources(): ModuleRecord[] {
+    return this.compiled.face.stars.map((request) => this.dependencies[request]!);
   }
 
   namespace(): Binding {

@@ -4,7 +4,8 @@ import type { CompiledFile } from './compile-file.js';
 import { library } from './libraries.js';
 import { unlessFailed } from './load-failure.js';
 import type { ModuleFiles } from './module-files.js';
-import { Binding, createNamespace, ModuleRecord } from './module-record.js';
+import { Binding, ModuleRecord, type Names } from './module-record.js';
+import { createNamespace } from './create-namespace.js';
 
 export interface ForeignSource {
   /** Loads the module as `require` would. */
@@ -43,8 +44,8 @@ export class ForeignModule extends ModuleRecord {
       : (this.binding(name) ?? (source.isReal(name) ? this.bind(name) : undefined));
   }
 
-  exportedNames(): string[] {
-    return ['default', ...this.source.names()];
+  declaredNames(): Names {
+    return new Set(['default', ...this.source.names()]);
   }
 
   namespace(): Binding {

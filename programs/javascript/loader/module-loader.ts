@@ -58,12 +58,13 @@ interface RegisterOptions {
 
 /** The modules of one process. It implements CommonJS, and passes ES modules on. */
 class ModuleLoader implements CommonJsLoader, CommonJsSide {
-  readonly Module: ModuleClass;
   readonly files: ModuleFiles;
   readonly hooks: RegisteredHooks;
   main: CommonJsModule | undefined;
   mainFile: string | undefined;
-  private readonly resolver: RequireResolver;
+  /** Creating the class is a large part of a start, and a program of ES modules seldom needs it. */
+  private commonJs: { readonly Module: ModuleClass; readonly resolver: RequireResolver } | undefined;
+  private readonly firstNodePath: string | undefined;
   private readonly esModules = new EsModuleLoader(this);
   /** The `module` variable of each TypeScript file that has one although it is loaded as an ES module. */
   private readonly typeScriptModules = new Map<string, CommonJsModule>();
@@ -76,9 +77,15 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
     this.addons = new Addons(process);
     this.files = new ModuleFiles(process);
     this.hooks = new RegisteredHooks(process, this.files);
-    this.Module = moduleClass(this, this.originals);
-    this.resolver = new RequireResolver(this.Module, this.files);
-    this.Module._initPaths();
+    this.firstNodePath = process.local(processObject).env['NODE_PATH'];
+  }
+
+  get Module(): ModuleClass {
+    return (this.commonJs ??= this.createCommonJs()).Module;
+  }
+
+  private get resolver(): RequireResolver {
+    return (this.commonJs ??= this.createCommonJs()).resolver;
   }
 
   /** Returns the file's exports, or a promise of them if an ES module is involved. */
@@ -134,6 +141,12 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
     return [module.exports, createRequire(this, module), module, filename, dirname];
   }
 
+  private createCommonJs(): NonNullable<ModuleLoader['commonJs']> {
+    const Module = moduleClass(this, this.originals);
+    Module.globalPaths = foldersIn(this.firstNodePath);
+    return { Module, resolver: new RequireResolver(Module, this.files) };
+  }
+
   private statics(): LoaderStatics {
     const read = (module: CommonJsModule, file: string): string =>
       attempt(this.process, module.parent?.filename ?? file, () => this.files.textOf(file));
@@ -153,8 +166,7 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
         ),
       _findPath: (request, paths) => this.resolver.findPath(request, paths ?? []),
       _initPaths: () => {
-        const { NODE_PATH = '' } = this.process.local(processObject).env;
-        this.Module.globalPaths = NODE_PATH.split(':').filter(Boolean);
+        this.Module.globalPaths = foldersIn(this.process.local(processObject).env['NODE_PATH']);
       },
       runMain: (path) => void this.runMain(this.files.absolute(path ?? this.process.local(processObject).argv[1]!)),
       register: (...args: Parameters<ModuleLoader['register']>) => this.register(...args),
@@ -163,13 +175,18 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
   }
 
   private runMain(path: string): unknown {
-    const file = (this.mainFile = this.Module._resolveFilename(path, null, true));
+    const file = (this.mainFile = this.resolveMain(path));
     this.main = undefined;
     // A hook may make sense of a file that does not compile. Otherwise loading it reports the error.
     const compiled = unlessFailed(() => this.files.compile(file));
     if (compiled?.format !== 'module' && !this.hooks.hasAsynchronous) return this.Module._load(file, null, true);
     const evaluation = this.whileLoading(this.esModules.import({ specifier: urlOf(file), type: undefined }, { file }));
     return evaluation.then((namespace) => (compiled && this.assignedExports(file, compiled)) ?? namespace);
+  }
+
+  private resolveMain(path: string): string {
+    if (this.commonJs !== undefined || isBuiltIn(path)) return this.Module._resolveFilename(path, null, true);
+    return attempt(this.process, path, () => this.files.resolve(path, this.files.importerIn('.'), 'require'));
   }
 
   private whileLoading<T>(evaluation: Promise<T>): Promise<T> {
@@ -287,6 +304,10 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
     });
     this.hooks.addAsynchronous(loading);
   }
+}
+
+function foldersIn(searchPath = ''): string[] {
+  return searchPath.split(':').filter(Boolean);
 }
 
 /** The folder of a program may come from the command line, where a user can type it in any letter case. */

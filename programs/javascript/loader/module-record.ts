@@ -1,12 +1,21 @@
 /** An exported variable, together with the imports that mirror it. */
 export class Binding {
   private value: unknown;
-  private readonly setters: ((value: unknown) => void)[] = [];
+  /** Most exports of a package are never imported, so the list and the function are created on first use. */
+  private setters: ((value: unknown) => void)[] | undefined;
+  private boundRead: (() => unknown) | undefined;
 
   /** @param get returns the variable, and throws if it has not been initialised yet */
   constructor(private get: () => unknown) {}
 
-  readonly read = (): unknown => this.get();
+  read(): unknown {
+    return this.get();
+  }
+
+  /** The accessor of the variable in a namespace. */
+  get getter(): () => unknown {
+    return (this.boundRead ??= this.read.bind(this));
+  }
 
   /** Exports a constant in place of the variable. */
   replace(value: unknown): void {
@@ -15,7 +24,8 @@ export class Binding {
   }
 
   subscribe(set: (value: unknown) => void): void {
-    this.setters.push(set);
+    if (this.setters === undefined) this.setters = [set];
+    else this.setters.push(set);
     set(this.value);
   }
 
@@ -30,9 +40,11 @@ export class Binding {
     }
     if (Object.is(value, this.value)) return;
     this.value = value;
-    for (const set of this.setters) set(value);
+    if (this.setters !== undefined) for (const set of this.setters) set(value);
   }
 }
+
+export type Names = ReadonlySet<string> | ReadonlyMap<string, unknown>;
 
 /** One process's instance of a module, as an ES module sees it. The fields are those of "Cyclic Module Records". */
 export abstract class ModuleRecord {
@@ -62,20 +74,14 @@ export abstract class ModuleRecord {
     return this.binding(name);
   }
 
-  /** @param visited the modules that a chain of `export *` has already passed */
-  abstract exportedNames(visited: Set<ModuleRecord>): string[];
+  /** Returns the exported names, except those that come from `export *`. The result never changes. */
+  abstract declaredNames(): Names;
+
+  /** Returns the modules of the module's `export *` statements. */
+  starSources(): ModuleRecord[] {
+    return [];
+  }
 
   /** Returns the binding for `import * as`. */
   abstract namespace(): Binding;
-}
-
-/** Creates a module namespace object. Unlike a real one, it has accessors instead of data properties. */
-export function createNamespace(record: ModuleRecord, extra: object = {}): Record<string, unknown> {
-  const namespace = Object.create(null) as Record<string, unknown>;
-  for (const name of [...new Set([...record.exportedNames(new Set()), ...Object.keys(extra)])].sort()) {
-    const get =
-      record.binding(name)?.read ?? (Object.hasOwn(extra, name) ? (): unknown => Reflect.get(extra, name) : undefined);
-    if (get !== undefined) Object.defineProperty(namespace, name, { get, enumerable: true });
-  }
-  return Object.preventExtensions(Object.defineProperty(namespace, Symbol.toStringTag, { value: 'Module' }));
 }

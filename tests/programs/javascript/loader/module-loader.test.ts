@@ -18,6 +18,23 @@ describe('the modules of a program', () => {
     expect(printed(await runPrograms(files, { nodes: 2 }))).toEqual(['1 1 1 true', '1 1 1 true']);
   });
 
+  test("have the names that the process's own files export", async () => {
+    const files = {
+      'main.mjs': `
+        import { writeFileSync } from 'node:fs';
+        writeFileSync('made.mjs', 'export const ' + process.env.HOSTNAME + ' = 1;');
+        console.log(Object.keys(await import('./all.mjs')).join());`,
+      'all.mjs': "export * from './made.mjs'; export const own = 1;",
+    };
+    expect(printed(await runPrograms(files, { nodes: 2 })).sort()).toEqual(['n1,own', 'n2,own']);
+  });
+
+  test('are found by the NODE_PATH with which the process started', async () => {
+    const main = `process.env.NODE_PATH = '/later'; console.log((await import('node:module')).default.globalPaths);`;
+    const run = await runPrograms({ 'main.mjs': main }, { define: { env: { NODE_PATH: '/first' } } });
+    expect(printed(run)).toEqual(["[ '/first' ]"]);
+  });
+
   test.skipIf(lacksPackages)('have separate hooks in each process', async () => {
     const files = {
       'main.js': `

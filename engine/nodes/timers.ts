@@ -25,8 +25,9 @@ export class Timers {
   /** The time and index of the timer's queue entry. The index is `NONE` if there is no entry. */
   private queuedAt = new Float64Array(FIRST_CAPACITY);
   private entry = new Int32Array(FIRST_CAPACITY);
-  /** For the slot of a keyed timer, its key and its name in `keyed`. */
-  private readonly keys = new Map<number, { readonly key: string; readonly fullName: string }>();
+  /** For the slot of a keyed timer, its key and the number of keyed slots that were allocated before it. */
+  private readonly keys = new Map<number, { readonly key: string; readonly order: number }>();
+  private keyedCount = 0;
   private readonly payloads = new Map<number, Plain>();
   private slots = 0;
   /**
@@ -35,6 +36,7 @@ export class Timers {
    */
   private plainSlots: Int32Array;
   private namesKnown: number;
+  /** Element `node × names + name` holds the slots by key. */
   private readonly keyed: (Map<string, number> | undefined)[] = [];
   private readonly freed: number[] = [];
 
@@ -130,25 +132,23 @@ export class Timers {
   /** Frees the slot of a keyed timer that is neither running nor queued, because its key may never be used again. */
   forget(slot: number): void {
     if (this.keys.size === 0) return;
-    const fullName = this.keys.get(slot)?.fullName;
-    if (fullName === undefined || this.entry[slot] !== NONE || this.due[slot] !== STOPPED) return;
-    const node = this.node[slot]!;
-    this.keyed[node]!.delete(fullName);
+    const key = this.keys.get(slot)?.key;
+    if (key === undefined || this.entry[slot] !== NONE || this.due[slot] !== STOPPED) return;
+    this.keyed[this.node[slot]! * this.namesKnown + this.name[slot]!]!.delete(key);
     this.keys.delete(slot);
     this.freed.push(slot);
   }
 
   /** Returns a node's running timers. */
   running(node: Endpoint): { readonly slot: number; readonly due: Micros }[] {
-    const running = [];
-    for (let name = 0; name < this.namesKnown; name++) {
-      const slot = this.plainSlots[node * this.namesKnown + name]! - 1;
-      if (slot >= 0 && this.isRunning(slot)) running.push({ slot, due: this.due[slot]! });
+    const plain: number[] = [];
+    const keyed: number[] = [];
+    for (let at = node * this.namesKnown; at < (node + 1) * this.namesKnown; at++) {
+      if (this.plainSlots[at]! > 0) plain.push(this.plainSlots[at]! - 1);
+      for (const slot of this.keyed[at]?.values() ?? []) if (this.isRunning(slot)) keyed.push(slot);
     }
-    for (const slot of this.keyed[node]?.values() ?? []) {
-      if (this.isRunning(slot)) running.push({ slot, due: this.due[slot]! });
-    }
-    return running;
+    keyed.sort((a, b) => this.keys.get(a)!.order - this.keys.get(b)!.order);
+    return [...plain.filter((slot) => this.isRunning(slot)), ...keyed].map((slot) => ({ slot, due: this.due[slot]! }));
   }
 
   cancelAll(node: Endpoint): void {
@@ -156,13 +156,12 @@ export class Timers {
   }
 
   private keyedSlot(node: Endpoint, name: number, key: string): number {
-    const known = (this.keyed[node] ??= new Map());
-    const fullName = `${name} ${key}`;
-    let slot = known.get(fullName);
+    const known = (this.keyed[node * this.namesKnown + name] ??= new Map());
+    let slot = known.get(key);
     if (slot === undefined) {
       slot = this.make(node, name);
-      known.set(fullName, slot);
-      this.keys.set(slot, { key, fullName });
+      known.set(key, slot);
+      this.keys.set(slot, { key, order: this.keyedCount++ });
     }
     return slot;
   }

@@ -1,4 +1,5 @@
 import * as fc from 'fast-check';
+import { Timers } from '../../../engine/nodes/timers.js';
 import { describe, expect, it } from 'vitest';
 import { ms, Simulation } from '../../../engine/index.js';
 import { details, eventsOf, marks, probe, quiet, runQuiet, type ProbeNode } from '../probe.js';
@@ -301,4 +302,16 @@ describe('timers', () => {
       { name: 'a', payload: null, key: null },
     ]);
   });
+});
+
+it("lists a node's keyed timers in the order of their creation, whatever their names", () => {
+  const timers = new Timers(2, 2);
+  const start = (node: number, name: number, key: string): number => {
+    const slot = timers.slot(node, name, key);
+    timers.set(slot, 10, undefined, 0);
+    return slot;
+  };
+  start(1, 0, 'of another node');
+  const slots = [start(0, 1, 'a'), start(0, 0, 'a'), start(0, 1, 'b')];
+  expect(timers.running(0).map(({ slot }) => slot)).toEqual(slots);
 });

@@ -109,7 +109,8 @@ class OnlineObject implements OnlineKeyCheck {
     private readonly stateCharsMax: number,
   ) {
     this.accepts = model.monitors?.find((monitor) => monitor.online !== undefined)?.online!();
-    const base = this.setOf([model.init(key)]);
+    const initial: unknown = model.init(key);
+    const base = new Map([[this.identityOf(initial), initial]]);
     keep(this.configurations, { base, order: [], used: [], loose: false, states: base });
   }
 
@@ -251,9 +252,10 @@ class OnlineObject implements OnlineKeyCheck {
     if (this.gaveUp || (phase !== 'returned' && isPure(model, operation))) return states;
     const rule = model.rule(operation.f)!;
     // A pending update may turn out to have no effect, like a rejected compare-and-set.
-    const after: unknown[] = phase === 'open' ? [...states.values()] : [];
-    for (const state of states.values()) after.push(...rule.step(state, operation));
-    return this.setOf(after);
+    const after = phase === 'open' ? new Map(states) : new Map<unknown, unknown>();
+    for (const state of states.values())
+      for (const next of rule.step(state, operation)) after.set(this.identityOf(next), next);
+    return after;
   }
 
   private overwrites({ operation }: Pending): boolean {
@@ -261,9 +263,8 @@ class OnlineObject implements OnlineKeyCheck {
     return rule?.writes?.(operation) !== undefined && rule.reads?.(operation) === undefined;
   }
 
-  private setOf(states: readonly unknown[]): States {
-    const { model } = this;
-    return new Map(states.map((state) => [model.identity?.(state) ?? canonical(state), state]));
+  private identityOf(state: unknown): unknown {
+    return this.model.identity?.(state) ?? canonical(state);
   }
 
   private tooMany(): boolean {

@@ -15,14 +15,19 @@ export function replicaOf(process: SimulatedProcess): Replica {
 /** The progress of one incarnation's state machine, as its adapter reports it. */
 class Replica {
   readonly log: ReplicatedLog;
-  /** The last few commands. The list is replaced and never changed, so that it need not be copied after each step. */
-  recent: readonly AppliedCommand[] = [];
+  private latest: AppliedCommand[] = [];
+  private shown: readonly AppliedCommand[] | undefined;
   /** After a restart, a node may replay its log, load a snapshot, or continue with a durable state machine. */
   private reached: number | undefined;
 
   constructor(private readonly process: SimulatedProcess) {
     this.log = replicatedLogOf(process.host);
     this.reached = process.host.starts === 1 ? -1 : undefined;
+  }
+
+  /** The last few commands. The list is replaced and never changed, so that it need not be copied after each step. */
+  get recent(): readonly AppliedCommand[] {
+    return (this.shown ??= asConstant([...this.latest]));
   }
 
   applied(givenIndex: unknown, givenCommand: unknown): void {
@@ -34,7 +39,8 @@ class Replica {
     this.log.apply(process.host.name, applied, this.reached);
     process.host.machine.reportPosition(index);
     this.reached = index;
-    this.recent = asConstant([...this.recent.slice(1 - RECENT_MAX), applied]);
+    if (this.latest.push(applied) > RECENT_MAX) this.latest.shift();
+    this.shown = undefined;
   }
 
   installedSnapshot(givenIndex: unknown): void {
@@ -43,7 +49,8 @@ class Replica {
     this.process.host.machine.mark(SNAPSHOT_MARK, { index });
     this.process.host.machine.reportPosition(this.log.lastCommandUpTo(index));
     this.reached = index;
-    this.recent = [];
+    this.latest = [];
+    this.shown = undefined;
   }
 
   private checkedIndex(hook: string, given: unknown): number {

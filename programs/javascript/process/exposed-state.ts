@@ -18,10 +18,11 @@ export function exposers(): (() => object)[] {
 export function expose(shown: State, root: SimulatedProcess, inference: LeaderInference | undefined): void {
   const { host, descendants } = root;
   // A sample may be out of date, so it stays apart from the fields that invariants compare between nodes.
-  const merged = { ...host.logReader?.role, ...(host.status && { polled: host.status }) };
+  const merged: State = { ...host.logReader?.role };
+  if (host.status !== undefined) merged['polled'] = host.status;
   const family = descendants.size === 0 ? [root] : [root, ...descendants];
-  const exposing = family.filter((process) => process.local(exposers).length > 0);
-  if (exposing.length === 0) {
+  const last = family.findLast(isExposing);
+  if (last === undefined) {
     // An inferred role would make the exposed states of equal replicas differ, so only programs without any get one.
     const isLeader = inference?.leader === host.name;
     if (isLeader) host.machine.reportNotChecked('roles', INFERRED);
@@ -29,13 +30,18 @@ export function expose(shown: State, root: SimulatedProcess, inference: LeaderIn
       host.trouble.guessedRole ??= { node: host.name, reason: isLeader ? INFERRED : PASSED_ON };
     if (inference ?? host.logReader ?? host.status) update(shown, isLeader ? { role: 'leader' } : merged);
   }
-  for (const process of exposing) {
+  for (const process of family) {
+    if (!isExposing(process)) continue;
     if (process !== root && root.end !== null) return;
     process.step(() => {
       for (const state of process.local(exposers)) Object.assign(merged, state());
-      if (process === exposing.at(-1)) update(shown, merged);
+      if (process === last) update(shown, merged);
     });
   }
+}
+
+function isExposing(process: SimulatedProcess): boolean {
+  return process.local(exposers).length > 0;
 }
 
 /** Changes only the fields that differ, so that a trace shows only those. */

@@ -113,7 +113,8 @@ export class Timers {
   flush(): void {
     const { armed, changed, machine } = this;
     if (changed.size === 0) return;
-    const started = new Set<Micros>();
+    // Most steps change one timer, which cannot be close to another.
+    const started = changed.size === 1 ? undefined : new Set<Micros>();
     for (const timer of changed) {
       if (!timer._destroyed) {
         const delay = timer.delay + this.latenessOf(timer, started);
@@ -136,11 +137,11 @@ export class Timers {
    *
    * @param started the delays of the step's earlier timers, to which it adds this one
    */
-  private latenessOf({ name, delay }: Timeout, started: Set<Micros>): Micros {
+  private latenessOf({ name, delay }: Timeout, started: Set<Micros> | undefined): Micros {
     if (name !== 'setTimeout' && name !== 'setInterval') return 0;
     const now = this.machine.monotonic();
-    const isClose = started.has(delay) || started.has(delay + US_PER_MS);
-    started.add(delay);
+    const isClose = started !== undefined && (started.has(delay) || started.has(delay + US_PER_MS));
+    started?.add(delay);
     if (isClose && this.machine.draw('process.clock-tick') >= 1 - CLOCK_TICK) this.tickedUntil = now + US_PER_MS;
     return Math.max(0, this.tickedUntil - now);
   }

@@ -23,7 +23,7 @@ export function toPlain(value: unknown, what: string, depth = 0): Plain {
   if (typeof value !== 'object' || value === null || constants.has(value)) return value as Plain;
   if (depth > DEPTH_MAX) throw new TypeError(`${what} is cyclic, or nested more than ${DEPTH_MAX} levels deep`);
   const copy = (part: unknown): Plain => toPlain(part, what, depth + 1);
-  if (Array.isArray(value)) return Array.from(value, copy);
+  if (Array.isArray(value)) return [...(value as unknown[])].map(copy);
   if (value instanceof Uint8Array) return new Uint8Array(value);
   if (value instanceof Map) return new Map([...value].map(([key, item]) => [copy(key), copy(item)])) as Plain;
   if (value instanceof Set) return new Set([...value].map(copy)) as Plain;

@@ -48,8 +48,8 @@ export function programHooks(process: SimulatedProcess): ProgramHooks {
     document: (read) => ownProcess('document').local(documentOf).register(read),
     applied: (index, command) => ownProcess('applied').local(exposedReplica).applied(index, command),
     installedSnapshot: (index) => ownProcess('installedSnapshot').local(exposedReplica).installedSnapshot(index),
-    voted(term, candidate) {
-      reportVote(ownProcess('voted'), term, candidate);
+    voted: function voted(term, candidate) {
+      reportVote(ownProcess('voted'), term, candidate, voted);
       if ((candidate ?? '') === '') return;
       requireVisible(process, 'the term', term);
       requireVisible(process, 'the candidate', candidate);

@@ -4,6 +4,7 @@ import { UsageError } from '../../base/errors.js';
 import { withSourceLocations } from '../input/loading/source-locations.js';
 import { activeLoader } from '../workers/code-cache/active-loader.js';
 import { removePasswordFromEnvironment, urlMask, withoutPasswords } from '../workers/passwords.js';
+import { withoutAppliedSecrets } from '../workers/applied-secrets.js';
 import { terminalMask, type Mask } from '../workers/secret-settings.js';
 import { RunawayHandler } from '../workers/pool/executor.js';
 import { isDebugged } from '../workers/pool/is-debugged.js';
@@ -90,11 +91,11 @@ export async function execute(argv: readonly string[], context: CommandContext):
   return code;
 }
 
-/** Masks the arguments' secrets in all output, except for the file that `export` prints, which must stay usable. */
+/** Masks the secrets of arguments and files in all output, except for the file that `export` prints, which must stay usable. */
 function masking(terminal: Terminal, argv: readonly string[]): Terminal {
   const maskUrls = urlMask(argv);
   const maskSettings = settingsMask(argv);
-  const mask = (text: string): string => maskUrls(maskSettings(text));
+  const mask = (text: string): string => withoutAppliedSecrets(maskUrls(maskSettings(text)));
   return {
     ...terminal,
     out: (text) => terminal.out(argv[0] === 'export' ? text : mask(text)),

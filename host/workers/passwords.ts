@@ -29,7 +29,7 @@ const URL_CREDENTIALS = [
 const ANY_REDIS_CREDENTIALS = String.raw`(?<=rediss?://)[^\s"'\\:/@]*:[^\s"'\\]{1,200}(?=[@…])`;
 export const MASK = '***';
 /** A variable such as `JWT_SECRET`, `DB_PASS` or `STRIPE_KEY`. */
-const SECRET_NAME = /(^|_)(\w*SECRETS?|\w*PASSWORD|PASS|PASSPHRASE|PWD|SALT|PEPPER|TOKEN|(API)?KEYS?|KEY_BASE)$/i;
+const SECRET_NAME = /(^|_)(\w*SECRETS?|\w*PASSWORD|PASS|PASSPHRASE|PWD|PIN|SALT|PEPPER|TOKEN|(API)?KEYS?|KEY_BASE)$/i;
 
 let removed: string | undefined;
 

@@ -16,7 +16,7 @@ type Varied = Readonly<Record<string, readonly string[]>>;
 export type Mask = (text: string) => string;
 
 /** A secret that cannot be mistaken for a word or a number of a report. */
-const DISTINCTIVE = /^(?![a-z-]+$|[\d.]+$).{8,}$/s;
+const DISTINCTIVE = /^(?![a-z-]+$|[\d.]+$).{6,}$/s;
 const NUMBER = /^-?[\d.]+$/;
 
 /** Returns the leaves of the settings that must not enter a file which is meant for others. */

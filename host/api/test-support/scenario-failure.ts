@@ -1,8 +1,13 @@
 import { UsageError } from '../../../engine/index.js';
+import { withoutAppliedSecrets } from '../../workers/applied-secrets.js';
 
 /** Thrown when a test finds a failure. The message is the report that the CLI would print for the same failure. */
 export class ScenarioFailure extends Error {
   override readonly name = 'ScenarioFailure';
+
+  constructor(message = '', options?: ErrorOptions) {
+    super(withoutAppliedSecrets(message), options);
+  }
 }
 
 /**

@@ -3,6 +3,7 @@ import { filesOfCheck } from '../../../harness/history/check-files.js';
 import { UsageError } from '../../../base/errors.js';
 import { withSettings, type Scenario, type Settings } from '../../../harness/index.js';
 import { fieldSettings, hasModulesPerNode } from '../../../harness/instances/modules-setting.js';
+import { noteAppliedSettings } from '../../workers/applied-secrets.js';
 import { isCodeFile } from '../files/files.js';
 import { loadCheckFiles } from './check-code.js';
 import { checkPermittedSetting } from './permitted-code.js';
@@ -14,6 +15,7 @@ import { rememberSourceMap } from './user-sources.js';
  * @throws UsageError if a setting is invalid, or the files cannot be loaded once for each node
  */
 export async function applySettings(written: Scenario, settings: Settings): Promise<Scenario> {
+  noteAppliedSettings(settings);
   for (const path of Object.keys(settings)) checkPermittedSetting(path);
   const scenario = withSettings(await withFilesOf(settings, written), fieldSettings(settings));
   if (!hasModulesPerNode(settings)) return scenario;

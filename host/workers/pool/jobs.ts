@@ -438,6 +438,7 @@ export type WorkerMessage =
   | { readonly type: 'printed'; readonly text: string }
   /** A warning about protocol code. The pool prints each distinct warning once. */
   | { readonly type: 'warning'; readonly text: string }
+  | { readonly type: 'secrets'; readonly settings: Settings }
   | { readonly type: 'reads'; readonly reads: FileReads }
   | { readonly type: 'result'; readonly result: unknown }
   | { readonly type: 'error'; readonly error: SerializedError };

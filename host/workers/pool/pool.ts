@@ -2,6 +2,7 @@ import { once, setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Worker } from 'node:worker_threads';
+import { noteAppliedSettings } from '../applied-secrets.js';
 import { UsageError } from '../../../base/errors.js';
 import type { Micros } from '../../../engine/time.js';
 import { partialName, removeAbandoned, removeIfExists } from '../../output/partial-file.js';
@@ -133,6 +134,7 @@ class WatchedWorker {
       else if (message.type === 'planned') planned = message;
       else if (message.type === 'printed') pool.log(message.text);
       else if (message.type === 'warning') pool.warn(message.text);
+      else if (message.type === 'secrets') noteAppliedSettings(message.settings);
       else if (message.type === 'reads') for (const listener of [onReads, pool.onReads]) listener?.(message.reads);
       else if (message.type === 'result') finish(resolve, message.result);
       else finish(reject, deserializeError(message.error, seed()));

@@ -1,6 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { inflateRawSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { loadScenario } from '../../../host/api/node.js';
+import { expectFixed } from '../../../host/api/testing.js';
 import { privateLeaves, secretMask, terminalMask } from '../../../host/workers/secret-settings.js';
 import { toyScenario, Workplace } from './workplace.js';
 
@@ -52,6 +54,22 @@ describe('a secret in --set', () => {
     expect(stdout + stderr).not.toContain('CANARY');
   });
 
+  it.each(['replay', 'replay --json', 'explain'])(
+    'is not in the output of %s, which reads it from a repro',
+    (command) => {
+      const { stdout, stderr } = place.spawn(command.split(' '));
+      expect(stdout).toContain('***');
+      expect(stdout + stderr).not.toContain('CANARY');
+    },
+  );
+
+  it('is not in the failure of a test', async () => {
+    const run = { seed: '1', property: 'no-exceptions', settings: SETTINGS };
+    const { message } = await expectFixed(await loadScenario(place.path('a.yaml')), run).catch((error) => error);
+    expect(message).toContain('***');
+    expect(message).not.toContain('CANARY');
+  });
+
   it('is in no file name', () => {
     expect(readdirSync(place.folder, { recursive: true }).join()).not.toContain('CANARY');
   });
@@ -83,6 +101,11 @@ it('the terminal shows a long value that is no secret, and a URL without its pas
 it('an ordinary setting is no secret', () => {
   expect(privateLeaves({ 'env.LEVEL': 'read-committed', options: '{"token":3,"needsPassword":true}' })).toEqual([]);
   expect(privateLeaves({ 'env.MODE': 'fast', 'env.URL': 'http://db:8', 'options.keys': '3' })).toEqual([]);
+});
+
+it('a password of seven characters is masked anywhere, and a PIN beside its name', () => {
+  const mask = terminalMask({ 'env.DB_PASS': 'hunter2', 'env.ADMIN_PIN': '73914682' });
+  expect(mask('login with hunter2, ADMIN_PIN=73914682')).toBe('login with ***, ADMIN_PIN=***');
 });
 
 it('a short secret is masked only beside its name', () => {

@@ -110,8 +110,7 @@ export class Kernel {
     this.choices = new Choices(config.seed, config.choices, () => this.now);
     // State changes can be traced only if states are immutable values.
     const isRecorded = config.executionMode === 'recorded' || config.trace === 'states';
-    const mayShareDurable = config.disk !== undefined && SharingTrial.of(config.protocol).needsWholeState;
-    this.valueStates = isRecorded || config.live === true || mayShareDurable;
+    this.valueStates = isRecorded || config.live === true || mayShareDurable(config);
     this.countsMessages = config.live === true || (config.interventions ?? []).some((one) => 'message' in one);
     const nameOf = (index: number): string => this.endpointName(index);
     const isTraced = (config.trace ?? 'off') !== 'off' || config.compare === true;
@@ -253,4 +252,8 @@ export class Kernel {
       throw locateProblem(problem, value, what());
     }
   }
+}
+
+function mayShareDurable({ disk, protocol }: SimulationConfig): boolean {
+  return disk !== undefined && SharingTrial.of(protocol).needsWholeState;
 }

@@ -44,13 +44,21 @@ type RequestFunctions<P> = P extends { requests: object }
 
 /** `ProgramStorage`, with the values and records of the shape `P`. */
 export interface AdapterStorage<P extends AdapterShape> extends Pick<ProgramStorage, 'truncate' | 'truncateSync'> {
+  /** Returns a copy of one of the `values`, once all earlier changes are durable. */
   get<K extends Key<P>>(key: K): Promise<Values<P>[K] | undefined>;
+  /** Like `get`, for the value that is durable now. */
   getSync<K extends Key<P>>(key: K): Values<P>[K] | undefined;
+  /** Stores a copy of one of the `values`, or deletes its key if it is undefined. */
   set<K extends Key<P>>(key: K, value: Values<P>[K] | undefined): Promise<void>;
+  /** Like `set`, but durable when it returns. */
   setSync<K extends Key<P>>(key: K, value: Values<P>[K] | undefined): void;
+  /** Returns a copy of each `record`, once all earlier changes are durable. */
   records(): Promise<Part<P, 'record'>[]>;
+  /** Like `records`, for the log that is durable now. */
   recordsSync(): Part<P, 'record'>[];
+  /** Adds a copy of each `record` to the log. */
   append(...records: Part<P, 'record'>[]): Promise<void>;
+  /** Like `append`, but durable when it returns. */
   appendSync(...records: Part<P, 'record'>[]): void;
 }
 
@@ -73,14 +81,19 @@ export interface AdapterHooks<P extends AdapterShape> extends Omit<
   ProgramHooks,
   'serve' | 'send' | 'request' | 'onMessage' | 'storage' | 'expose'
 > {
+  /** Registers one function for each of the shape's `requests`. */
   serve(functions: RequestFunctions<P>): void;
+  /** Sends a one-way `message`. */
   send(to: string, message: Part<P, 'message'>, options?: Pick<PeerRequestOptions, 'type'>): void;
+  /** Sends a `message`, and resolves with the reply that `replies` has for its type. */
   request<Message extends Part<P, 'message'>>(
     to: string,
     message: Message,
     options?: PeerRequestOptions,
   ): Promise<ReplyTo<P, Message>>;
+  /** Registers the handler of other nodes' messages, which returns their `replies`. */
   onMessage(handler: (message: Part<P, 'message'>, from: string) => Awaitable<ReplyTo<P, Part<P, 'message'>>>): void;
   readonly storage: AdapterStorage<P>;
+  /** Shows fields of `volatile` to invariants and to the visualizer. */
   expose(state: () => Partial<Part<P, 'volatile', object>>): void;
 }

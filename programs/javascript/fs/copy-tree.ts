@@ -63,18 +63,29 @@ function* copy(files: Descriptors, from: string, to: string, options: CopyOption
 
   if (source instanceof SocketFile) throw problem('CP_SOCKET', `cannot copy a socket file: ${to}`, to);
   if (source instanceof Symlink) return yield* copyLink(files, source, target, from, to, options);
-  if (source instanceof Directory) {
-    if (!options.recursive) throw problem('EISDIR', `${from} is a directory (not copied)`, from);
-    if (target === undefined) yield* mkdir(files, to);
-    else if (options.errorOnExist && !options.force) throw problem('CP_EEXIST', `${to} already exists`, to);
-    for (const [name] of systemCall('opendir', () => paths.listUnsorted(paths.openDirectory(from), from), from))
-      yield* copy(files, posix.join(from, name), posix.join(to, name), options);
-    if (target === undefined) yield* chmod(files, to, source.permissions);
-  } else if (target === undefined || options.force) {
+  if (source instanceof Directory) return yield* copyDirectory(files, source, target, from, to, options);
+  if (target === undefined || options.force) {
     if (target !== undefined) yield* unlink(files, to);
     yield* FILE_OPERATIONS.copyFile(files, from, to, options.mode);
     if (options.preserveTimestamps) yield* utimes(files, to, new Date(source.atimeMs), new Date(source.mtimeMs));
   } else if (options.errorOnExist) throw problem('CP_EEXIST', `${to} already exists`, to);
+}
+
+function* copyDirectory(
+  files: Descriptors,
+  source: Directory,
+  target: Inode | undefined,
+  from: string,
+  to: string,
+  options: CopyOptions,
+): Task {
+  const { paths } = files;
+  if (!options.recursive) throw problem('EISDIR', `${from} is a directory (not copied)`, from);
+  if (target === undefined) yield* mkdir(files, to);
+  else if (options.errorOnExist && !options.force) throw problem('CP_EEXIST', `${to} already exists`, to);
+  for (const [name] of systemCall('opendir', () => paths.listUnsorted(paths.openDirectory(from), from), from))
+    yield* copy(files, posix.join(from, name), posix.join(to, name), options);
+  if (target === undefined) yield* chmod(files, to, source.permissions);
 }
 
 function checkPair({ paths }: Descriptors, source: Inode, target: Inode | undefined, from: string, to: string): void {

@@ -132,7 +132,7 @@ describe('the determinism checks detect mistakes', () => {
   });
 
   it('uses of Date and Math.random are detected', () => {
-    for (const look of [() => Date.now(), () => Math.random(), () => [2, 1].sort().length, () => performance.now()]) {
+    for (const look of [() => Date.now(), () => Math.random(), () => 'a'.localeCompare('b'), () => performance.now()]) {
       const protocol = ticking((node) => {
         node.volatile['n'] = look() * 0;
       });

@@ -69,7 +69,7 @@ function runnerOf(
       return alone?.kind === 'scenario' ? alone.digest : null;
     },
     async brokenRule(seed) {
-      const found = await executor.submit({ kind: 'verify', ...given, seed }).catch(ignoreLostWorker);
+      const found = await executor.submit({ kind: 'verify', ...given, seed, isStrict: true }).catch(ignoreLostWorker);
       return found?.rule === undefined ? null : { property: found.rule, message: found.difference! };
     },
   };

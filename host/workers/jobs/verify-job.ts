@@ -47,8 +47,9 @@ export async function executeVerify(
   // Locating a frame reads the working directory, which is not possible while `process` is disabled.
   const { locate: _, ...services } = host;
   const options = { host: services, ...(job.bug === undefined ? {} : { bug: job.bug }) };
+  const verify = (poison: Poison): VerifyResult => verifyScenario(scenario, job.seed, poison, options);
   const { digest, events, difference, findings, violation, setupFailure, exhausted, coverage } = await inMacrotask(() =>
-    withHarmlessReadings((poison) => verifyScenario(scenario, job.seed, poison, options)),
+    job.isStrict === true ? verify(withPoisonedGlobals) : withHarmlessReadings(verify),
   );
   const finding = findings[0];
   const undecided = setupFailure ?? exhausted;

@@ -179,6 +179,8 @@ export type Job =
       readonly settings: Settings;
       readonly bug?: string;
       readonly seed: string;
+      /** True to report the first reading of a real clock or of randomness, as the playground does, even a harmless one. */
+      readonly isStrict?: boolean;
     }
   | {
       readonly kind: 'check';

@@ -12,7 +12,7 @@ const isMissing = (name: string): boolean =>
   !existsSync(`${examples}${name}/node_modules`) && process.env['CI'] === undefined;
 
 describe.each([
-  { name: 'redlock', file: 'scenario.js', seed: '38', property: 'mutual exclusion', control: 'CHECK_EXPIRY' },
+  { name: 'redlock', file: 'scenario.js', seed: '71', property: 'mutual exclusion', control: 'CHECK_EXPIRY' },
   { name: 'liferaft', file: 'scenario.js', seed: '2', property: 'one leader a term', control: 'DROP_DUPLICATES' },
   { name: 'tinyraft', file: 'scenario.yaml', seed: '62', property: 'Election Safety', control: 'STORE_FIRST' },
   { name: 'yjs', file: 'scenario.yaml', seed: '9', property: 'Convergence', control: 'UPGRADED' },

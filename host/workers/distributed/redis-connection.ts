@@ -72,7 +72,8 @@ export class RedisConnection {
   }
 
   get isReady(): boolean {
-    return this.redis.status === 'ready';
+    // A connection that ioredis has dropped keeps its status until the socket has closed.
+    return this.redis.status === 'ready' && this.redis.stream.writable;
   }
 
   private watch(): void {

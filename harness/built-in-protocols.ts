@@ -1,9 +1,12 @@
 import { UsageError, type AnyProtocol } from '../engine/index.js';
+import { declareUnshared } from '../engine/drafts/unshared-states.js';
 import { protocols } from '../protocols/built-in.js';
 import { nearest } from './nearest.js';
 import type { Scenario } from './schema/scenario.js';
 
 export { protocols };
+
+for (const protocol of protocols) declareUnshared(protocol);
 
 /**
  * Returns the built-in protocol with this name.

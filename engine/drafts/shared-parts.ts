@@ -31,8 +31,6 @@ export function noteSharedParts(state: NodeHalves): void {
 
 /** Keeps the shared parts of one node's state shared during one step. */
 export class SharedParts implements SharingWatch {
-  /** True if the step has changed an object that is in two places, of which at least one is in `durable`. */
-  hasChangedDurable = false;
   private newObjects: Set<object> | undefined;
   private places: ReadonlyMap<object, readonly Place[]> | undefined;
 
@@ -49,19 +47,8 @@ export class SharedParts implements SharingWatch {
     if (this.places === undefined && !suspects.has(original)) return;
     this.places ??= placesIn(this.before);
     const places = this.places.get(original) ?? [];
-    if (places.length > 1) {
-      suspects.add(version);
-      this.hasChangedDurable ||= this.isInDurable(original);
-    }
+    if (places.length > 1) suspects.add(version);
     for (const { container, key } of places) partOf(step.draftOf(container, null, step))!.follow(key, original);
-  }
-
-  private isInDurable(part: object): boolean {
-    // A Set visits the members that are added during the iteration, and each only once.
-    const ancestors = new Set([part]);
-    for (const ancestor of ancestors)
-      for (const { container } of this.places!.get(ancestor) ?? []) ancestors.add(container);
-    return ancestors.has(this.before.durable);
   }
 }
 

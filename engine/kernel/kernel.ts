@@ -2,7 +2,7 @@ import { assert } from '../../base/errors.js';
 import type { ConfigurationFacts } from '../protocol/configuration.js';
 import type { Endpoint, EventId, PendingIndex } from './numbers.js';
 import { Choices } from '../random/choices.js';
-import { SharingTrial } from '../nodes/sharing-trial.js';
+import { mayDraftOnlyDurable } from '../drafts/unshared-states.js';
 import { Clocks } from '../nodes/clock.js';
 import { setupEnd, type SimulationConfig } from '../config.js';
 import { ContentCopier } from '../content/content-copier.js';
@@ -255,5 +255,5 @@ export class Kernel {
 }
 
 function mayShareDurable({ disk, protocol }: SimulationConfig): boolean {
-  return disk !== undefined && SharingTrial.of(protocol).needsWholeState;
+  return disk !== undefined && !mayDraftOnlyDurable(protocol);
 }

@@ -4,14 +4,12 @@ import { asProtocolFault, assert, ProtocolFault, RUNTIME_ADVICE } from '../../ba
 import { createDraft, finishDraft } from '../drafts/draft.js';
 import { durableKeeper } from '../drafts/durable-keeper.js';
 import { noteSharedParts, SharedParts, type NodeHalves } from '../drafts/shared-parts.js';
-import { SharingTrial } from './sharing-trial.js';
 import { extendStructuredClone, restoreStructuredClone } from '../drafts/structured-clone.js';
 import { EFFECT } from './effects.js';
 import { HandlerLog } from './handler-log.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { MessageSender } from '../network/message-sender.js';
 import { NodeServices } from './node-services.js';
-import type { Immutable } from './memento.js';
 import type { NodeTimers } from './node-timers.js';
 import { programStepName } from '../programs/step-name.js';
 import { NOTHING } from '../protocol/nothing.js';
@@ -32,13 +30,11 @@ import { StateChanges } from '../trace/changes.js';
  * and then sent. A message that is shared is copied again for each receiver.
  */
 export class StepRunner {
-  static readonly immutable: Immutable = { trial: 'itself' };
   readonly handlers: HandlerLog;
   private readonly step: StepNode;
   private readonly performer: StepEffects;
   /** The draft of the whole state, if states are immutable values. */
-  private draft: { readonly state: NodeHalves; readonly sharing: SharedParts } | null = null;
-  private readonly trial: SharingTrial;
+  private draft: NodeHalves | null = null;
   /**
    * True if disks are simulated. Durable states must then be immutable, so that the disk can revert to an earlier state
    * when it loses writes.
@@ -63,7 +59,6 @@ export class StepRunner {
   ) {
     const { config } = kernel;
     this.draftDurable = config.disk !== undefined;
-    this.trial = SharingTrial.of(config.protocol);
     this.statesLevel = config.trace === 'states';
     this.isIntercepted = config.host?.intercept !== undefined;
     this.handlers = new HandlerLog(kernel.nodes, kernel.types, codeWatchOf(config.host));
@@ -139,9 +134,8 @@ export class StepRunner {
     const { durable, volatile } = step;
     if (this.kernel.valueStates) {
       const before = { durable, volatile };
-      const sharing = new SharedParts(before);
-      const state = createDraft(before, { drafts: new Map(), sharing });
-      this.draft = { state, sharing };
+      const state = createDraft(before, { drafts: new Map(), sharing: new SharedParts(before) });
+      this.draft = state;
       step.durable = durable === NOTHING ? durable : state.durable;
       step.volatile = volatile === NOTHING ? volatile : state.volatile;
     } else if (durable !== NOTHING) {
@@ -246,9 +240,7 @@ export class StepRunner {
     const { nodes, drafts, valueStates } = this.kernel;
     this.draft = null;
     if (draft !== null) {
-      const state = finishDraft(draft.state);
-      this.trial.steps++;
-      this.trial.hasChangedSharedDurable ||= draft.sharing.hasChangedDurable;
+      const state = finishDraft(draft);
       nodes.durables[node] = state.durable;
       nodes.volatiles[node] = state.volatile;
     } else if (drafts && !valueStates && this.step.durable !== NOTHING) {

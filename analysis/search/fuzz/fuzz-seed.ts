@@ -1,4 +1,3 @@
-import { SharingTrial } from '../../../engine/nodes/sharing-trial.js';
 import { PROBE_SEED, type Scenario } from '../../../harness/search-entry.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 import { planOf } from '../strategies/plan-of.js';
@@ -24,12 +23,8 @@ const PROFILING_RUN = 'profiling-run';
  * original violation.
  */
 export function fuzzSeed(scenario: Scenario, seed: string, options: FuzzOptions): SeedOutcome {
-  const trial = SharingTrial.of(scenario.protocol);
-  const wasKnownToShare = trial.hasChangedSharedDurable;
   const ledger = new SeedLedger(scenario, seed, options);
   const outcome = outcomeOfStoredPlan(ledger) ?? outcomeOfSearch(ledger);
-  // The seed's earlier runs may have had drafts that cannot follow a shared object, and then were not the protocol's.
-  if (trial.hasChangedSharedDurable && !wasKnownToShare) return fuzzSeed(scenario, seed, options);
   return withLimitsOfScenario({ ...outcome, reach: ledger.reach.reach() }, ledger);
 }
 

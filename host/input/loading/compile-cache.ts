@@ -7,8 +7,11 @@ import { textIfReadable } from '../files/files.js';
 /** Undefined for a user who has no home folder. */
 export const COMPILE_CACHE: string | undefined = folderIfAny();
 
-/** An entry is named after this many hexadecimal digits of its key's hash, so the cache has at most 256 files. */
-const NAME_DIGITS = 2;
+/**
+ * An entry is named after this many hexadecimal digits of its key's hash, so the cache has at most 4,096 files. Two
+ * files of a project that share an entry start the compiler in every command.
+ */
+const NAME_DIGITS = 3;
 const CODE_CHARS_MAX = 1_000_000;
 
 interface Compiled {

@@ -4,6 +4,7 @@ import { UsageError } from '../../../base/errors.js';
 import type { Experiment, Scenario } from '../../../harness/index.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import type { ProtocolSources } from '../../../harness/schema/yaml.js';
+import { declareUnshared } from '../../../engine/drafts/unshared-states.js';
 import { loaders } from '../../../scenarios/generated/loaders.js';
 import { checkArgument, rules } from '../../tasks/check-options.js';
 import { extensionOf, isYaml, readText, shown, storedPath } from '../files/files.js';
@@ -111,5 +112,8 @@ async function shippedScenario(name: string): Promise<Scenario | Experiment> {
   const [prefix = ''] = name.split('/', 1);
   const found = (await loaders.get(prefix)?.())?.scenarios.find((definition) => definition.name === name);
   if (found === undefined) return (await import('../../../scenarios/catalogue.js')).scenarioNamed(name);
-  return 'run' in found ? found : defineScenario(found);
+  if ('run' in found) return found;
+  const scenario = defineScenario(found);
+  declareUnshared(scenario.protocol);
+  return scenario;
 }

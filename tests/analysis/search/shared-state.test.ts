@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { fuzzSeed } from '../../../analysis/search/fuzz/fuzz-seed.js';
 import { ms } from '../../../engine/index.js';
 import { defineScenario } from '../../../harness/index.js';
-import { pastTrial } from '../../engine/drafts/past-trial.js';
 import { probe } from '../../engine/probe.js';
 
 /** Each node keeps its current job in its log too, and marks it as done there. */
@@ -27,11 +26,8 @@ function jobs(forgetsToFinish) {
   return defineScenario({ name: 'jobs', summary: 'Jobs.', protocol, nodes: 2, until: '1s', disk: {}, swarm });
 }
 
-describe.each([
-  ['during its trial', (scenario) => scenario],
-  ['only after its trial', (scenario) => (pastTrial(scenario.protocol), scenario)],
-])('a protocol that changes a shared part of its durable state %s', (_, prepare) => {
-  const outcomeOf = (scenario) => fuzzSeed(prepare(scenario), '1', { settings: {} });
+describe('a protocol that changes a shared part of its durable state', () => {
+  const outcomeOf = (scenario) => fuzzSeed(scenario, '1', { settings: {} });
 
   it('passes if it is correct', () => {
     expect(outcomeOf(jobs(false))).toMatchObject({ verdict: 'ok' });
@@ -39,5 +35,28 @@ describe.each([
 
   it('fails with its own mistake', () => {
     expect(outcomeOf(jobs(true))).toMatchObject({ property: 'no-exceptions' });
+  });
+
+  it('fails even if it first makes the change after thousands of steps', () => {
+    const protocol = probe({
+      durable: () => ({ log: [] }),
+      volatile: () => ({ current: null }),
+      onStart: (node) => node.setTimer('work', ms(1)),
+      onTimer: {
+        work(node) {
+          node.setTimer('work', ms(1));
+          const { durable, volatile } = node;
+          if (node.options.isIdle) return;
+          if (volatile.current === null) return void durable.log.push((volatile.current = { uses: 0 }));
+          durable.log[0].uses++;
+          if (volatile.current.uses > 1) throw new Error('the job was used twice');
+        },
+      },
+      options: { isIdle: false },
+    });
+    const swarm = { strategies: 'as-written' };
+    const common = { name: 'late', summary: 'Late.', protocol, nodes: 1, disk: {}, swarm };
+    expect(outcomeOf(defineScenario({ ...common, until: '6s', options: { isIdle: true } })).verdict).toBe('ok');
+    expect(outcomeOf(defineScenario({ ...common, until: '50ms' })).message).toMatch(/used twice/);
   });
 });

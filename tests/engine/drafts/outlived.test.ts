@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ms } from '../../../engine/index.js';
-import { SharingTrial } from '../../../engine/nodes/sharing-trial.js';
-import { pastTrial } from './past-trial.js';
+import { declareUnshared, mayDraftOnlyDurable } from '../../../engine/drafts/unshared-states.js';
 import { marks, probe, runQuiet, type ProbeNode } from '../probe.js';
 
 /** At 1 ms, n1 stores a log entry in its volatile state. At 2 ms, it runs the test's action. */
@@ -20,6 +19,11 @@ const moving = (later: (node: ProbeNode) => void, copy = false) =>
     },
   });
 
+function declared(protocol) {
+  declareUnshared(protocol);
+  return protocol;
+}
+
 const world = { nodes: ['n1'], disk: {}, until: ms(5) };
 const changeInLog = (node: ProbeNode): void => void node.durable['log'][0].n++;
 
@@ -29,22 +33,21 @@ describe('an object in both the durable and the volatile state, with a disk', ()
     node.mark('log', node.durable['log']);
   };
 
-  it('changes in both, also after the steps of the trial', () => {
+  it('changes in both', () => {
     const protocol = moving(changeAndShow);
-    for (const one of [() => protocol, () => pastTrial(protocol)])
-      expect(marks(runQuiet({ ...world, protocol: one() }), 'log')).toMatchObject([{ detail: [{ n: 2 }] }]);
+    expect(marks(runQuiet({ ...world, protocol }), 'log')).toMatchObject([{ detail: [{ n: 2 }] }]);
   });
 
-  it('leaves the faster drafts to a protocol that only reads it', () => {
-    const protocol = moving((node) => node.mark('last', node.volatile['last']));
-    runQuiet({ ...world, protocol });
-    expect(SharingTrial.of(pastTrial(protocol)).needsWholeState).toBe(false);
+  it('is followed in a copy of a declared protocol that has other handlers', () => {
+    const protocol = declared(moving(changeInLog));
+    expect(mayDraftOnlyDurable({ ...protocol, invariants: [] })).toBe(true);
+    expect(mayDraftOnlyDurable({ ...protocol, onTimer: { ...protocol.onTimer, second: changeAndShow } })).toBe(false);
   });
 });
 
-describe('a durable draft that a protocol stores in the volatile state only after its trial', () => {
+describe('a durable draft in the volatile state of a protocol that is declared to share nothing', () => {
   it('can be read', () => {
-    const protocol = pastTrial(moving((node) => node.mark('last', node.volatile['last'])));
+    const protocol = declared(moving((node) => node.mark('last', node.volatile['last'])));
     expect(marks(runQuiet({ ...world, protocol }), 'last')).toMatchObject([{ detail: { n: 1 } }]);
   });
 
@@ -52,7 +55,7 @@ describe('a durable draft that a protocol stores in the volatile state only afte
     ['modifies it while the log still has it', (node: ProbeNode) => void node.volatile['last'].n++],
     ['reads it after modifying it in the log', (node: ProbeNode) => void [changeInLog(node), node.volatile['last'].n]],
   ])('causes a violation with a hint if a handler %s', (_, later) => {
-    const { violations } = runQuiet({ ...world, protocol: pastTrial(moving(later)) });
+    const { violations } = runQuiet({ ...world, protocol: declared(moving(later)) });
     expect(violations[0]).toMatchObject({ property: 'no-exceptions', node: 'n1' });
     expect(violations[0]!.message).toMatch(
       /onTimer\.second at n1 used a second reference .*store a copy made with clone/,
@@ -60,13 +63,13 @@ describe('a durable draft that a protocol stores in the volatile state only afte
   });
 
   it('causes a violation that names the field if only the log is modified', () => {
-    const { violations } = runQuiet({ ...world, protocol: pastTrial(moving(changeInLog)) });
+    const { violations } = runQuiet({ ...world, protocol: declared(moving(changeInLog)) });
     expect(violations[0]).toMatchObject({ property: 'plain-data', node: 'n1' });
     expect(violations[0]!.message).toMatch(/^n1's volatile state, at last, contains a second reference/);
   });
 
   it('causes no violation if it was copied', () => {
-    const protocol = pastTrial(moving((node) => void node.volatile['last'].n++, true));
+    const protocol = declared(moving((node) => void node.volatile['last'].n++, true));
     expect(runQuiet({ ...world, protocol }).violations).toEqual([]);
     expect(runQuiet({ ...world, protocol, executionMode: 'recorded' }).violations).toEqual([]);
   });

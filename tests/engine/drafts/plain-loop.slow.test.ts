@@ -4,7 +4,6 @@ import { buildModel } from '../../../analysis/search/explore/model/build-model.j
 import { ms, type AnyProtocol, type SimulationConfig } from '../../../engine/index.js';
 import { defineScenario } from '../../../harness/index.js';
 import { searchToEnd } from '../../analysis/search/explore/search-to-end.js';
-import { pastTrial } from './past-trial.js';
 import { probe, runQuiet } from '../probe.js';
 import { EACH_ACTION, execute, handlers, holder, METHODS, sharingHandlers, textOf } from './generated-handlers.js';
 import type { Holder, Places, Statement } from './generated-handlers.js';
@@ -70,9 +69,9 @@ const MODES: Record<string, Partial<SimulationConfig>> = {
   'recorded with a disk and traced states': { disk: {}, trace: 'states' },
 };
 
-function seenIn(steps: Steps, config: Partial<SimulationConfig>, prepare = (protocol) => protocol): string[] {
+function seenIn(steps: Steps, config: Partial<SimulationConfig>): string[] {
   const seen = new Set<string>();
-  const { violations } = runQuiet({ protocol: prepare(protocolOf(steps, seen)), until: ms(500), ...config });
+  const { violations } = runQuiet({ protocol: protocolOf(steps, seen), until: ms(500), ...config });
   expect(violations).toEqual([]);
   return [...seen].toSorted();
 }
@@ -89,7 +88,6 @@ function explored(steps: Steps) {
 function expectAgreement(steps: Steps): void {
   const expected = [...onPlainLoop(steps)].toSorted();
   for (const [mode, config] of Object.entries(MODES)) expect(seenIn(steps, config), mode).toEqual(expected);
-  expect(seenIn(steps, { disk: {}, trace: 'off' }, pastTrial), 'with drafts of durable alone').toEqual(expected);
   expect(explored(steps).seen, 'explore').toEqual(expected);
 }
 

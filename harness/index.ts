@@ -12,7 +12,8 @@ export {
   type SystemDefinition,
 } from './schema/scenario.js';
 export type { RunPlan, ScenarioData, ScenarioInput } from './schema/schema.js';
-export { readYamlScenario, ScenarioFileError } from './schema/yaml.js';
+export { readYamlScenario } from './schema/read-yaml-scenario.js';
+export { ScenarioFileError } from './schema/yaml.js';
 export type { Problem } from './fields/problems.js';
 export { withSettings, type Settings } from './schema/settings.js';
 export { runScenario } from './run/run.js';

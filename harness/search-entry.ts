@@ -85,7 +85,8 @@ export type { Published } from './schema/published-schema.js';
 export { nodesOf, type Scenario } from './schema/scenario.js';
 export type { RunPlan } from './schema/schema.js';
 export type { Settings } from './schema/settings.js';
-export { LASTING_PARTITIONS, swarmFamilies, type EndingName } from './schema/swarm-schema.js';
+export { swarmFamilies } from './schema/swarm-families.js';
+export { LASTING_PARTITIONS, type EndingName } from './schema/swarm-schema.js';
 
 export { prefixOf, type ScriptPrefix } from './script/script-prefix.js';
 export { callTypes } from './script/scripted-run.js';

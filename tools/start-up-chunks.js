@@ -7,7 +7,10 @@ import { relative, sep } from 'node:path';
 const START_UPS = {
   run: /^host\/cli\/(main|commands\/run)\.ts$/,
   cli: /^host\/cli\/(main|commands\/[\w-]+)\.ts$/,
+  fuzz: /^host\/(cli\/(main|commands\/fuzz)|tasks\/campaign\/fuzz|input\/loading\/(self-contained|choose-scenario))\.ts$/,
   worker: /^host\/workers\/pool\/job-worker\.ts$/,
+  single: /^host\/workers\/jobs\/run-job\.ts$/,
+  seeds: /^host\/workers\/jobs\/seeds-job\.ts$/,
   check: /^host\/workers\/pool\/check-worker\.ts$/,
 };
 

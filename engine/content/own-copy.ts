@@ -1,6 +1,6 @@
 import { isObject } from '../../base/objects.js';
 import { copyBytes, isBytes } from './bytes.js';
-import { put } from './content-copier.js';
+import { cloned, put } from './content-copier.js';
 import type { Plain } from '../protocol/shape.js';
 
 /**
@@ -9,6 +9,16 @@ import type { Plain } from '../protocol/shape.js';
  */
 export function ownCopy(input: unknown): unknown {
   return isObject(input) ? copyOfPart(input) : input;
+}
+
+/** Like `ownCopy`, but faster for a message, because those of one type have the same fields. */
+export function ownMessage(message: object, type: number): Plain {
+  const copy = cloned(message, type);
+  for (const key in copy) {
+    const item = copy[key];
+    if (isObject(item)) put(copy, key, copyOfPart(item));
+  }
+  return copy;
 }
 
 function copyOfPart(value: object): Plain {

@@ -61,6 +61,8 @@ export interface Route {
   hold: boolean;
   /** True for a datagram route that only adds latency, and never drops, duplicates, corrupts or holds a message. */
   plain: boolean;
+  /** True for a route that would be plain, if it lost no messages. */
+  onlyLoses: boolean;
   readonly latencies: Stream;
   // These streams are created on first use, because most links never lose, duplicate or corrupt a message.
   losses: Stream | null;
@@ -342,7 +344,9 @@ export class Links {
     route.rulesVersion = this.rulesVersion;
     const isBlocked = this.partitionOn(link) !== null;
     route.version = this.version;
-    route.plain = hasOnlyLatency(route) && !isBlocked && link.connection === null;
+    const isSimple = hasOnlyLatencyAndLoss(route) && !isBlocked && link.connection === null;
+    route.plain = isSimple && route.loss === 0;
+    route.onlyLoses = isSimple && route.loss > 0;
     return route;
   }
 
@@ -362,6 +366,7 @@ export class Links {
       bandwidth: 0,
       hold: false,
       plain: false,
+      onlyLoses: false,
       latencies:
         base === type
           ? this.latencies.stream(link.from, link.to, type, sampler.defaultDraw)
@@ -431,6 +436,10 @@ function includesType(types: ReadonlySet<string>, type: string | undefined): boo
   return types.has(ANY_MESSAGE) || (type !== undefined && types.has(type));
 }
 
-function hasOnlyLatency({ loss = 0, duplicate = 0, corrupt = 0, bandwidth = 0, hold = false }: LinkRule): boolean {
-  return loss === 0 && duplicate === 0 && corrupt === 0 && bandwidth === 0 && !hold;
+function hasOnlyLatency(rule: LinkRule): boolean {
+  return (rule.loss ?? 0) === 0 && hasOnlyLatencyAndLoss(rule);
+}
+
+function hasOnlyLatencyAndLoss({ duplicate = 0, corrupt = 0, bandwidth = 0, hold = false }: LinkRule): boolean {
+  return duplicate === 0 && corrupt === 0 && bandwidth === 0 && !hold;
 }

@@ -1,5 +1,4 @@
 import type { Endpoint, EventId, PendingIndex, InternedString } from '../kernel/numbers.js';
-import { isObject } from '../../base/objects.js';
 import { flip } from '../nodes/disk-damage.js';
 import { PENDING } from '../events/events.js';
 import type { Kernel } from '../kernel/kernel.js';
@@ -14,6 +13,9 @@ import { LOST_WHEN, type MessageIds } from '../events/recorder.js';
 
 /** The latency of every message in the set-up phase, in which migrations may need thousands of round trips. */
 const SETUP_LATENCY: Micros = 20;
+
+/** A smaller message is copied for each receiver, which costs less than finding out whether it has several. */
+const LARGE_BYTES = 128;
 
 /** A special epoch value for a corrupted message that the receiver's checksum will reject. */
 export const CHECKSUM = -1;
@@ -51,8 +53,8 @@ export class MessageSender {
   /** The time at which the latest handler of each slow node ends. Null until a node is slow. */
   private departures: Map<Endpoint, Micros> | null = null;
 
-  /** The bodies that more than one delivery refers to. The sends of one body are always consecutive. */
-  private readonly sharedBodies = new WeakSet<object>();
+  /** The large bodies that only one delivery refers to. The sends of one body are always consecutive. */
+  private readonly unsharedBodies = new WeakSet<object>();
   private latestBody: Plain;
 
   constructor(protected readonly kernel: Kernel) {
@@ -67,13 +69,13 @@ export class MessageSender {
   }
 
   /**
-   * True if a handler's input is a message to which nothing else refers, so that the handler needs no copy. That saves
+   * True if a handler's input is a large message to which nothing else refers, so that the handler needs no copy. That saves
    * a tenth of the time if messages are large. A request or a result has no `type`, and the history keeps its contents.
    */
-  isUnshared(input: unknown): boolean {
+  isUnshared(input: object): boolean {
     const { recorder, valueStates, os } = this.kernel;
     const isKept = recorder.showsMessages || valueStates || os !== null || this.sent !== null;
-    return !isKept && isObject(input) && 'type' in input && !this.sharedBodies.has(input);
+    return !isKept && this.unsharedBodies.has(input) && 'type' in input;
   }
 
   /** Makes the latency of a node's further messages begin no earlier than this time. */
@@ -111,7 +113,7 @@ export class MessageSender {
     if (this.updateRules !== null) this.updateRules();
     const ordinal = this.sent === null ? 0 : this.count(from, to, type);
     const message = ++this.messages;
-    if (body === this.latestBody) this.sharedBodies.add(body as object);
+    if (bytes >= LARGE_BYTES) this.noteLarge(body as object);
     this.latestBody = body;
     if (kernel.os !== null) kernel.os.latestMessage = body;
     const sent = kernel.recorder.recordSend(from, to, type, message, cause, body, taped);
@@ -128,6 +130,11 @@ export class MessageSender {
     const arrival = from === to ? Math.max(departure, kernel.held.arrivalOfOwnMessage(from)) : departure + latency;
     if (ordinal !== 0) return this.deliverAt(arrival, { from, to, type, message, ordinal }, sent, 0, body);
     kernel.queue.push(arrival, kernel.pending.add(PENDING.deliver, to, from, type, message, sent, 0, body));
+  }
+
+  private noteLarge(body: object): void {
+    if (body === this.latestBody) this.unsharedBodies.delete(body);
+    else this.unsharedBodies.add(body);
   }
 
   /**
@@ -178,7 +185,7 @@ export class MessageSender {
   }
 
   private deliverCopyAt(time: Micros, ids: SentMessage, cause: EventId, epoch: number, body: Plain): void {
-    this.sharedBodies.add(body as object);
+    this.unsharedBodies.delete(body as object);
     this.kernel.recorder.recordDuplicate(ids, cause);
     this.deliverAt(time, ids, cause, epoch, body);
   }

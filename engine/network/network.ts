@@ -93,7 +93,11 @@ export class Network {
       if (!route.sampler.constant) this.latencyOnly.learn(from, to, type, route.sampler, route.latencies);
       return latency;
     }
-    this.lost = this.applyFaults(link, route, type, bytes, now);
+    if (route.onlyLoses) {
+      if (this.losses(route, link, type) === 0) return this.latency(route);
+      this.transmission = null;
+      this.lost = 'lost';
+    } else this.lost = this.applyFaults(link, route, type, bytes, now);
     return SLOW_PATH;
   }
 

@@ -1,4 +1,5 @@
-import { ownCopy } from '../content/own-copy.js';
+import { isObject } from '../../base/objects.js';
+import { ownCopy, ownMessage } from '../content/own-copy.js';
 import { formatPlain } from '../content/format-plain.js';
 import { asProtocolFault, assert, ProtocolFault, RUNTIME_ADVICE } from '../../base/errors.js';
 import { createDraft, finishDraft } from '../drafts/draft.js';
@@ -99,8 +100,7 @@ export class StepRunner {
     this.hooks.beforeStep(node);
     this.begin(node);
     try {
-      const input = this.sender.isUnshared(first) ? first : ownCopy(first);
-      const returned = called(this.step, input, ownCopy(second));
+      const returned = called(this.step, this.inputOf(first, name), ownCopy(second));
       if (returned !== undefined) this.rejectReturnValue(returned, node, name);
       this.end(node, event);
     } catch (error) {
@@ -110,6 +110,13 @@ export class StepRunner {
     kernel.current = 0;
     // This call is outside the `try`, because an error in a hook is an engine bug and not a violation by the protocol.
     this.hooks.afterStep(node, event);
+  }
+
+  /** @param name negative for a timer, and otherwise the type of the message, if the input is one */
+  private inputOf(input: unknown, name: number): unknown {
+    const isMessage = name >= 0 && isObject(input) && input.constructor === Object;
+    if (!isMessage) return ownCopy(input);
+    return this.sender.isUnshared(input) ? input : ownMessage(input, name);
   }
 
   private intercepted(handler: AnyHandler, node: number, event: number, name: number): AnyHandler {

@@ -47,6 +47,7 @@ function crashLimits(scenario: Scenario, result: RunResult): NotChecked[] {
   if (protocol.onDisk !== undefined && disk === undefined && result.statistics.syncs === 0)
     limits.push({ check: 'missing syncs', reason: 'in a run without "disk", a crash keeps unsynced writes' });
   const reads = result.finalPhase === undefined ? (historyCheckOf({ check })?.reads.names ?? []) : [];
+  if (reads.length === 0) return limits;
   const lastRead = result.history.findLast(({ type, f }) => type === 'ok' && reads.includes(f))?.time ?? Infinity;
   if (crashes.some((at) => at > lastRead && at <= result.virtualTime))
     limits.push({

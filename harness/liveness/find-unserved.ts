@@ -6,7 +6,7 @@ import { allowsPartialOutage, lastingFaultsOf } from './lasting-faults.js';
 import { recoveryPeriodOf, recoveryStart, type RecoveryPeriod } from './recovery-period.js';
 import { UnservedReplica } from './unserved-replica.js';
 import { UnservedRequest } from './unserved-request.js';
-import { ServiceLog } from './service-log.js';
+import { serviceLogOf, type ServiceLog } from './service-log.js';
 import { hasRelapsed, isBehind, requestSubjectsOf, type RequestSubject } from './subjects.js';
 import type { UnservedSubject } from './unserved-subject.js';
 
@@ -22,7 +22,7 @@ export function findUnserved(run: JudgedRun): UnservedSubject[] {
   if (result.ending !== 'finished') return evident;
   const workload = beforeFinalReads(result);
   const period = recoveryPeriodOf(scenario, workload, recoveryStart(workload.quietSince, scenario, added));
-  const log = new ServiceLog(workload.history, period.from, result.recovery?.servedRetries);
+  const log = serviceLogOf(workload, period.from);
   const service =
     violations[0]?.property === 'progress'
       ? [new UnservedRequest(run, { message: `clients were ${log.whole.lastServedText}` }, log.whole.recoveredAt)]

@@ -4,7 +4,7 @@ import { isServed } from '../../engine/operations/is-served.js';
 import type { Scenario } from '../schema/scenario.js';
 import { loadChangesOf } from '../load/load-changes.js';
 import { unfinishedBeforeStop } from './lasting-faults.js';
-import { ServiceLog } from './service-log.js';
+import { serviceLogOf } from './service-log.js';
 
 /**
  * The result of the `progress` check. If the check could not be performed, `unjudged` gives the reason. Otherwise
@@ -42,7 +42,7 @@ export function checkProgress(
   if (!isComplete) return { unjudged: 'the run stopped early' };
   if (recoveryFrom === Infinity) return { unjudged: 'added message loss lasted until the end of the run' };
   const { history } = result;
-  const service = new ServiceLog(history, recoveryFrom, result.recovery?.servedRetries).whole;
+  const service = serviceLogOf(result, recoveryFrom).whole;
   const asked = service.askedSince(clients?.retry ?? false);
   if (asked === undefined) return { unjudged: `no client sent a request after ${formatDuration(recoveryFrom)}` };
   const from = asked - recoveryFrom <= progress * THINK_FRACTION_MAX ? recoveryFrom : asked;

@@ -1,5 +1,6 @@
+import { hiddenField } from '../../base/hidden-field.js';
 import { getOrInsert } from '../../base/maps.js';
-import type { History, HistoryEvent, Micros } from '../../engine/index.js';
+import type { History, HistoryEvent, Micros, RunResult } from '../../engine/index.js';
 import { keyTextsOf } from './key-texts.js';
 import { ServiceRecord, type RecordedOperation } from './service-record.js';
 
@@ -62,4 +63,12 @@ export class ServiceLog {
   }
 
   private readonly newRecord = (): ServiceRecord => new ServiceRecord(this.from);
+}
+
+const logs = hiddenField<History, ServiceLog>();
+
+/** Returns the log of a run's workload, which the checks of liveness share and must not extend. */
+export function serviceLogOf({ history, recovery }: Pick<RunResult, 'history' | 'recovery'>, from: Micros): ServiceLog {
+  const known = logs.get(history);
+  return known?.from === from ? known : logs.set(history, new ServiceLog(history, from, recovery?.servedRetries));
 }

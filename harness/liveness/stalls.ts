@@ -5,7 +5,7 @@ import type { Scenario } from '../schema/scenario.js';
 import { behind, dispensableParts, type SystemPart } from '../load/part-graph.js';
 import { endsExempt } from './exemptions.js';
 import { recoveryPeriodOf, type RecoveryPeriod } from './recovery-period.js';
-import { ServiceLog } from './service-log.js';
+import { ServiceLog, serviceLogOf } from './service-log.js';
 import type { ServiceRecord } from './service-record.js';
 
 /** A kind of request, a key, a replica or a part that was not working at the end of a run although the faults had ended. */
@@ -60,6 +60,7 @@ export function findStalls(scenario: Scenario, result: RunResult, from: Micros):
     const message = `${request} was ${why}`;
     return [part ? { part: part.name, request, message: `${copy} stalled: ${message}` } : { request, message }];
   });
+  if (result.parts === undefined) return stalls;
   const parts = partsOf(scenario);
   const dispensable = dispensableParts(scenario);
   const depth = (stall: Stall): number =>
@@ -83,9 +84,10 @@ export function mayStall(scenario: Scenario, result: RunResult, from: Micros): b
   );
 }
 
-function servicesOf(scenario: Scenario, { history, parts }: RunResult, from: Micros): Service[] {
+function servicesOf(scenario: Scenario, result: RunResult, from: Micros): Service[] {
+  const { parts } = result;
   if (parts === undefined)
-    return [...new ServiceLog(history, from).kinds].map(([request, record]) => ({ request, record }));
+    return [...serviceLogOf(result, from).kinds].map(([request, record]) => ({ request, record }));
   return partsOf(scenario).flatMap((part, i) =>
     [...parts[i]!.histories('separate')].flatMap(([copy, calls]) =>
       [...new ServiceLog(calls, from).kinds].map(([request, record]) => ({ part, copy, request, record })),

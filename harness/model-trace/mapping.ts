@@ -5,6 +5,7 @@ import { parseWith } from '../fields/problems.js';
 import type { Scenario } from '../schema/scenario.js';
 import { readScript } from '../script/read-script.js';
 import { ScenarioFileError } from '../schema/yaml.js';
+import { protocolNamed as shippedProtocol } from '../built-in-protocols.js';
 
 const names = z.record(z.string(), z.json()).default({});
 const script = z.string().nullable();
@@ -68,7 +69,11 @@ export interface Mapping {
 const OWN = /^(action|start|actions|state|names):/;
 
 /** @throws ScenarioFileError with the line and column of the error */
-export function readMapping(text: string, file: string, protocolNamed?: (name: string) => AnyProtocol): Mapping {
+export function readMapping(
+  text: string,
+  file: string,
+  protocolNamed: (name: string) => AnyProtocol = shippedProtocol,
+): Mapping {
   const document = new LocatedDocument(text);
   if (document.errors.length > 0) throw new ScenarioFileError(file, document.errors);
   const all = Object.entries((document.content ?? {}) as object);

@@ -11,7 +11,7 @@ import { declaredPermanent } from '../description/outage-policy.js';
 import { fallibleNodesOf, serversOf } from '../description/peers.js';
 import { entryProtocol } from '../schema/parts.js';
 import type { Scenario } from '../schema/scenario.js';
-import { swarmFamilies } from '../schema/swarm-schema.js';
+import { swarmFamilies } from '../schema/swarm-families.js';
 import { allowedFaults } from '../swarm/allowed-faults.js';
 import { trafficOf } from '../swarm/plan-frame.js';
 import { reachSets, type ReachSets } from './reach.js';

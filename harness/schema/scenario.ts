@@ -9,7 +9,7 @@ import {
   type Protocol,
 } from '../../engine/index.js';
 import { FAULT_FAMILIES } from '../../engine/protocol/fault-model.js';
-import { nodeNames } from '../../engine/layout/node-names.js';
+import { nodesOf } from './nodes-of.js';
 import type { AnyModel } from '../../checkers/index.js';
 import { checkWithReads, historyCheckOf, historyCheckProblems } from '../history/history-checks.js';
 import { unknownNames, unknownRequest } from './known-names.js';
@@ -352,10 +352,7 @@ function finalReadsProblems({ finalReads = false, check, parts }: ScenarioData):
   return [{ path: ['finalReads'], message: `${why}; list the requests to send in finalReads.operations` }];
 }
 
-/** Returns the names of a scenario's nodes. */
-export function nodesOf({ nodes }: Pick<Scenario, 'nodes'>): readonly string[] {
-  return nodeNames(nodes);
-}
+export { nodesOf };
 
 /** Returns the model that the history is checked against; null if there is no check, or the check has no model. */
 export function modelOf(scenario: Scenario): AnyModel | null {

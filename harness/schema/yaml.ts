@@ -12,7 +12,6 @@ import { LocatedDocument, type FilePosition } from './located-document.js';
 import type { PartProtocols } from './parts.js';
 import { excerpt, parseWith, type Problem } from '../fields/problems.js';
 import { protocolFromFields, type ProgramSource } from './program-settings.js';
-import { protocolNamed as shippedProtocol } from '../built-in-protocols.js';
 import {
   EITHER_PROTOCOL_OR_PARTS,
   makeScenario,
@@ -40,28 +39,12 @@ export class ScenarioFileError extends UsageError {
   }
 }
 
-/**
- * Parses a YAML scenario. It has the same fields as the argument of `defineScenario`, but `protocol` is a name. To
- * load a scenario that has `programs` instead, use `loadScenario` from `splitbrain/node`.
- *
- * @param file the file name to use in error messages
- * @param protocolNamed resolves the protocol name. Default: the built-in protocols
- * @throws ScenarioFileError if the scenario is invalid. The error lists the position of every problem.
- */
-export function readYamlScenario(
-  text: string,
-  file: string,
-  protocolNamed: (name: string) => AnyProtocol = shippedProtocol,
-): Scenario {
-  return readYamlWith(text, file, { protocolNamed });
-}
-
 /** Finds a protocol by its name or path. If it has loaded a user's files, it also finds those that a `check` names. */
 export type ProtocolFinder = ((name: string) => AnyProtocol) & { readonly codeFiles?: CodeFiles | undefined };
 
 /** The ways to obtain the protocol of a YAML scenario, and its other files. */
 export interface ProtocolSources {
-  readonly protocolNamed?: ProtocolFinder;
+  readonly protocolNamed: ProtocolFinder;
   readonly programSource?: ProgramSource;
   /** Receives a warning if the file has fields that no longer have an effect, or an earlier spelling. */
   readonly warn?: (text: string) => void;
@@ -102,7 +85,7 @@ export function readYamlWith(text: string, file: string, sources: ProtocolSource
     }
     const { protocol, input } =
       'programs' in content ? withPrograms(content, file, sources) : withProtocol(content, file, sources);
-    return makeScenario(input as ScenarioInput, { protocol, file, codeFiles: sources.protocolNamed?.codeFiles });
+    return makeScenario(input as ScenarioInput, { protocol, file, codeFiles: sources.protocolNamed.codeFiles });
   } catch (error) {
     throw located(problemsIn(error, 'programs' in content ? 'programs' : 'protocol'));
   }
@@ -128,11 +111,7 @@ interface SplitContent {
   readonly input: object;
 }
 
-function withProtocol(
-  content: object,
-  file: string,
-  { protocolNamed = shippedProtocol }: ProtocolSources,
-): SplitContent {
+function withProtocol(content: object, file: string, { protocolNamed }: ProtocolSources): SplitContent {
   const { protocol, ...input } = content as { readonly protocol?: unknown };
   if (typeof protocol === 'string') return { protocol: protocolNamed(protocol), input };
   const message =
@@ -144,7 +123,7 @@ function withProtocol(
 
 /** Builds a composed system. A part that has `programs` gets the name of the resulting protocol in their place. */
 function withParts(content: UnknownRecord, file: string, sources: ProtocolSources): Scenario {
-  const { protocolNamed = shippedProtocol } = sources;
+  const { protocolNamed } = sources;
   const defined = new Map<string, AnyProtocol>();
   const withProtocolName = ([name, part]: [string, unknown]): [string, unknown] => {
     if (!isRecord(part) || !('programs' in part)) return [name, part];
@@ -161,10 +140,7 @@ function withParts(content: UnknownRecord, file: string, sources: ProtocolSource
   const parts = isRecord(written) ? Object.fromEntries(Object.entries(written).map(withProtocolName)) : written;
   const partProtocols: PartProtocols = (wanted, part) =>
     defined.get(part)?.name === wanted ? defined.get(part)! : protocolNamed(wanted);
-  return makeSystemScenario(
-    { ...content, parts },
-    { partProtocols, file, codeFiles: sources.protocolNamed?.codeFiles },
-  );
+  return makeSystemScenario({ ...content, parts }, { partProtocols, file, codeFiles: sources.protocolNamed.codeFiles });
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { AnyProtocol } from '../../engine/index.js';
 import { nearest } from '../nearest.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
-import { readYamlScenario, ScenarioFileError } from '../schema/yaml.js';
+import { readYamlWith, ScenarioFileError } from '../schema/yaml.js';
 import { ActionLine, type ScriptContext } from './action-line.js';
 import { readCommand, type Command } from './commands.js';
 
@@ -45,10 +45,9 @@ const COMMENT = /^#|^\s*$/;
  * Parses a script: scenario settings such as `protocol: raft`, followed by one action per line. The indented lines
  * below an action are its expected output.
  *
- * @param protocolNamed resolves protocols that are not built in
  * @throws ScenarioFileError with the line and column of the error
  */
-export function readScript(text: string, file: string, protocolNamed?: (name: string) => AnyProtocol): Script {
+export function readScript(text: string, file: string, protocolNamed: (name: string) => AnyProtocol): Script {
   const lines = text.split(/\r?\n/);
   const first = firstAction(lines);
   const header = readHeader(text, lines.slice(0, first), file, protocolNamed);
@@ -96,9 +95,9 @@ function readHeader(
   text: string,
   lines: readonly string[],
   file: string,
-  protocolNamed?: (name: string) => AnyProtocol,
+  protocolNamed: (name: string) => AnyProtocol,
 ): Pick<Script, 'scenario' | 'seed' | 'bug' | 'leftOut'> {
-  const scenario = readYamlScenario(scenarioText(text, file), file, protocolNamed);
+  const scenario = readYamlWith(scenarioText(text, file), file, { protocolNamed });
   const own = new Map(lines.flatMap((line) => [OWN.exec(line) ?? []]).map(([, key, value]) => [key, value]));
   const bug = own.get('bug')?.replace(QUOTED, '$2');
   const known = Object.keys(scenario.protocol.bugs);

@@ -1,10 +1,11 @@
-import { UsageError, type AnyProtocol, type HostServices, type NotChecked } from '../../engine/index.js';
+import type { AnyProtocol, HostServices, NotChecked } from '../../engine/index.js';
+import { protocolNamed as shippedProtocol } from '../built-in-protocols.js';
 import { notCheckedIn } from '../check/coverage.js';
 import { unknownOptionNodes } from '../check/option-nodes.js';
 import { disabledBug } from '../check/disabled-bug.js';
-import { ScenarioFileError } from '../schema/yaml.js';
 import type { Result } from './actions.js';
 import { Answers } from './answer.js';
+import { executeStep } from './execute-step.js';
 import { readScript, type ScriptStep } from './read-script.js';
 import { StillRun } from './scripted-run.js';
 import { evidenceOf } from '../verdict/evidence.js';
@@ -69,7 +70,8 @@ const INDENT = '    ';
  * runScript(recorded).difference; // => null
  * ```
  */
-export function runScript(text: string, { file = 'script', protocolNamed, host }: ScriptOptions = {}): ScriptOutcome {
+export function runScript(text: string, options: ScriptOptions = {}): ScriptOutcome {
+  const { file = 'script', protocolNamed = shippedProtocol, host } = options;
   const { scenario, seed, bug, leftOut, steps, lines, twins } = readScript(text, file, protocolNamed);
   const run = new StillRun(scenario, { seed, twins, ...(bug === undefined ? {} : { bug }), ...(host && { host }) });
   const answers = new Answers(scenario.protocol, new Set(leftOut));
@@ -142,20 +144,8 @@ function whyNothingCompared(steps: readonly ScriptStep[]): string {
 
 function outputOf(step: ScriptStep, run: StillRun, answers: Answers, file: string): Result {
   if (run.simulation.ending !== null) return { lines: ['the run is over'], unmatched: 'the run had already ended' };
-  const result = execute(step, run, file);
+  const result = executeStep(step, run, file);
   // If `tick … until` never reaches its goal, the full output would be pages long, so treat the action as `quietly`.
   const happened = answers.tell(run.news(), step.quietly || result.inVain === true);
   return { ...result, lines: [...happened, ...result.lines] };
-}
-
-export function execute({ command, line }: ScriptStep, run: StillRun, file: string): Result {
-  try {
-    return command(run);
-  } catch (error) {
-    if (!(error instanceof UsageError) || error instanceof ScenarioFileError) throw error;
-    if (error.code === 'no-effect')
-      return { lines: [`nothing happens: ${error.message}`], unmatched: 'it had no effect' };
-    const message = error.hint === undefined ? error.message : `${error.message}; ${error.hint}`;
-    throw new ScenarioFileError(file, [{ line, column: 1, message }]);
-  }
 }

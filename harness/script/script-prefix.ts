@@ -9,7 +9,7 @@ import type { RunOptions } from '../check/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { RunPlan } from '../schema/schema.js';
 import { readScript } from './read-script.js';
-import { execute } from './run-script.js';
+import { executeStep } from './execute-step.js';
 import { StillRun } from './scripted-run.js';
 
 /** The run of a script, as the start of a search. */
@@ -34,7 +34,7 @@ export function prefixOf(scenario: Scenario, options: Pick<RunOptions, 'bug' | '
   const run = new StillRun(scenario, { ...options, seed, twins });
   for (const step of steps) {
     if (run.simulation.ending !== null || step.text.split(/\s+/, 2).includes('judge')) break;
-    execute(step, run, scenario.file!);
+    executeStep(step, run, scenario.file!);
   }
   // A search treats every message in flight as part of the network, so it would lose and reorder the held ones.
   for (const node of run.holding) run.release(node);

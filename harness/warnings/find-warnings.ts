@@ -164,16 +164,17 @@ function unknownOutcomes(findings: Findings): Warning[] {
   const excuses = new Excuses(run, trouble);
   const silent = Map.groupBy(outstanding.silences(trouble), ({ party }) => party);
   const hasRecovered = ({ request, node, client, endedAt }: UnknownOutcome): boolean =>
+    silent.size === 0 ||
     ![node, client].some((party) => silent.get(party)?.some((one) => one.request === request && one.since <= endedAt));
   const asserted = new Set(trouble.assertions.map(({ node, time }) => `${node} ${time}`));
   const refusals = new FollowerRefusals(trouble);
   const unexplained = trouble.unknown.filter(
     (one) =>
       one.startedAt <= outstanding.end &&
+      !excuses.excuses(one, hasRecovered(one)) &&
       !(one.error === TIMED_OUT && isExempt(run.scenario, one.request)) &&
       !asserted.has(`${one.client} ${one.endedAt}`) &&
-      !(refusals.includes(one) && hasRecovered(one)) &&
-      !excuses.excuses(one, hasRecovered(one)),
+      !(refusals.includes(one) && hasRecovered(one)),
   );
   const groups = Map.groupBy(unexplained, ({ error, stack }) => errorKey(error) + atLine(stack?.slice(0, 1)));
   return Array.from(groups, ([cause, all]): Warning => {

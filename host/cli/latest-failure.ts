@@ -22,7 +22,7 @@ export function rememberFailure(file: string): void {
 
 /** Saves the repro of a failed `run` and makes it the latest failure. */
 export async function rememberRun(repro: Repro): Promise<void> {
-  const { writeRepro } = await import('../tasks/campaign/repro-files.js');
+  const { writeRepro } = await import('../tasks/campaign/write-repro.js');
   ignoringWriteErrors(() => {
     writeRepro(LAST_RUN, repro, { kind: 'repro' });
     rememberFailure(LAST_RUN);

@@ -18,6 +18,8 @@ export const HISTORY_FORMATS_HELP =
 
 export const LOGS_HELP = 'show the whole timeline, with all console output';
 
+export const FULL_HELP = 'print the whole run and explanation of a failure, not only the short report';
+
 /** The help text of `--bug`, shared by all commands that accept it. */
 export const BUG_HELP = `enable a planted bug; "${NO_BUG}" disables the scenario's default bug`;
 

@@ -7,8 +7,6 @@ import { taskOptions, type CommandContext } from './context.js';
 import { ignoreInterrupted } from '../workers/pool/interruption.js';
 import { unrepeatedScreen, type SeenFailure } from '../../analysis/report/text/unrepeated-screen.js';
 
-export const FULL_HELP = 'print the whole run and explanation of a failure, not only the short report';
-
 export interface ReportFlags {
   readonly workers: number | undefined;
   readonly full?: boolean | undefined;

@@ -4,7 +4,8 @@ import { matrixPage, type MatrixReport } from '../../programs/web/self/matrix-pa
 import { worstFirst, type MatrixCell, type RequestMatrix } from '../../analysis/search/fuzz/request-matrix.js';
 import { writeOutput } from '../output/write-output.js';
 import { mapInParallel, runTask, type TaskOptions } from '../tasks/task.js';
-import { namePart, writeRepro } from '../tasks/campaign/repro-files.js';
+import { namePart } from '../tasks/campaign/repro-files.js';
+import { writeRepro } from '../tasks/campaign/write-repro.js';
 import { joinPath } from '../../base/node/native-paths.js';
 import { ignoreInterrupted } from '../workers/pool/interruption.js';
 import { secretMask } from '../workers/secret-settings.js';

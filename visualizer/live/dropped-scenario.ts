@@ -2,6 +2,7 @@ import { shellWord } from '../../analysis/report/shell-words.js';
 import { UsageError } from '../../engine/index.js';
 import type { Scenario } from '../../harness/index.js';
 import { readYamlWith } from '../../harness/schema/yaml.js';
+import { protocolNamed } from '../../harness/built-in-protocols.js';
 
 /** A field, outside of comments, that names programs or a file with code. */
 const NAMES_CODE = /^programs\s*:|^[^#\n]*\b(?:protocol|model|check|file)["']?\s*:[^#\n]*\.[cm]?[jt]s\b/m;
@@ -17,7 +18,7 @@ export interface DroppedScenario {
 export function readDroppedScenario(text: string, file: string): DroppedScenario {
   const warnings: string[] = [];
   try {
-    const scenario = readYamlWith(text, file, { warn: (warning) => void warnings.push(warning) });
+    const scenario = readYamlWith(text, file, { protocolNamed, warn: (warning) => void warnings.push(warning) });
     return { scenario, warnings, own: `ownText(${JSON.stringify(text)}, ${JSON.stringify(file)}, []);` };
   } catch (error) {
     throw NAMES_CODE.test(text)

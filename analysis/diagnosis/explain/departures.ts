@@ -11,7 +11,7 @@ import { optionsOfPart } from '../../../engine/layout/system-protocol.js';
 import { faultNoteOf } from '../../../engine/faults/fault-note.js';
 import { LOST_BY_INTERVENTION } from '../../../engine/trace/record.js';
 import type { Scenario, ScenarioRun } from '../../../harness/index.js';
-import { swarmFamilies } from '../../../harness/schema/swarm-schema.js';
+import { swarmFamilies } from '../../../harness/schema/swarm-families.js';
 import { byzantineLimits } from '../../../harness/swarm/byzantine-limits.js';
 import { subject, type Assumption } from '../../../protocols/parts/narration.js';
 

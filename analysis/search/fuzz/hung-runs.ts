@@ -1,12 +1,3 @@
-import {
-  decide,
-  PURPOSE,
-  runScenario,
-  type Added,
-  type RunOptions,
-  type Scenario,
-  type ScenarioRun,
-} from '../../../harness/search-entry.js';
 import type { PlannedRun } from '../strategies/strategy.js';
 
 export const HANDLERS_RETURN = 'handlers-return';
@@ -24,10 +15,4 @@ export interface HungRun {
 export function isSameRun(a: PlannedRun, b: PlannedRun): boolean {
   const keyOf = ({ seed, faults, disk }: PlannedRun): string => JSON.stringify([seed, faults, disk]);
   return keyOf(a) === keyOf(b);
-}
-
-/** Returns a run that has the hang as its violation. It stops before any handler has run. */
-export function runOfHang(scenario: Scenario, options: RunOptions & Added, { message }: HungRun): ScenarioRun {
-  const stopped = runScenario({ ...scenario, budget: { events: 0 } }, { ...options, ...PURPOSE.safety });
-  return decide({ ...stopped, violations: [{ kind: 'safety', property: HANDLERS_RETURN, message }] });
 }

@@ -11,7 +11,7 @@ import {
 import { makeRepro } from '../../diagnosis/repro/repro.js';
 import { NO_FAULTS } from './fault-tally.js';
 import type { SeedOutcome } from './seed-outcome.js';
-import { warningsOfSeed } from './warned-runs.js';
+import { warningsOfSeed } from './seed-warnings.js';
 
 /** Runs a seed without adding random faults, and compares the result with the scenario's expected outcome. */
 export function plainSeed(

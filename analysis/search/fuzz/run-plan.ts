@@ -3,6 +3,7 @@ import type { ExecutionMode } from '../../../engine/config.js';
 import {
   areCheckedOnline,
   atFullLength,
+  decide,
   hasEndedTooEarly,
   hasPassedChecks,
   hasSafetyTrial,
@@ -20,7 +21,7 @@ import {
   type ScenarioRun,
   type SwarmPlan,
 } from '../../../harness/search-entry.js';
-import { isSameRun, runOfHang, type HungRun } from './hung-runs.js';
+import { HANDLERS_RETURN, isSameRun, type HungRun } from './hung-runs.js';
 import type { LastingSymptoms } from './symptom-samples.js';
 import type { LedgerEntry } from './ledger-entry.js';
 import { isSampledForCorruptions } from './seed-index.js';
@@ -52,6 +53,12 @@ export function runPlan(scenario: Scenario, plan: SwarmPlan, options: PlanOption
   return isTooShort
     ? runScenario(scenario, runOptionsOf(scenario, atFullLength(plan), options, continuesBriefly))
     : first;
+}
+
+/** Returns a run that has the hang as its violation. It stops before any handler has run. */
+function runOfHang(scenario: Scenario, options: RunOptions, { message }: HungRun): ScenarioRun {
+  const stopped = runScenario({ ...scenario, budget: { events: 0 } }, { ...options, ...PURPOSE.safety });
+  return decide({ ...stopped, violations: [{ kind: 'safety', property: HANDLERS_RETURN, message }] });
 }
 
 function runOptionsOf(

@@ -16,7 +16,8 @@ import type { CodeCoverage } from './code-coverage.js';
 import { faultOutcome, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
 import type { Missed } from './missed.js';
 import type { RequestMatrix } from './request-matrix.js';
-import { warningsOfSeed, type WarnedRuns } from './warned-runs.js';
+import { warningsOfSeed } from './seed-warnings.js';
+import type { WarnedRuns } from './warned-runs.js';
 import type { SeedLedger } from './seed-ledger.js';
 import type { RunSum, SeedResult } from '../strategies/proposal.js';
 

@@ -12,6 +12,7 @@ import type { Replay, ReplayAccount, ReplayStep } from '../replay.js';
 import { actionText, type ScriptLine } from '../step-lines.js';
 import { ModelShapes, nodeName } from './model-shapes.js';
 import type { Compared, Specification, SpecificationTrace, Translation } from './specification.js';
+import { protocolNamed } from '../../built-in-protocols.js';
 
 /** Replays a trace of a published specification with its built-in mapping. */
 export class SpecificationReplay implements Replay {
@@ -41,7 +42,7 @@ export class SpecificationReplay implements Replay {
     const parsed = parseTrace(renamed, trace.file, specification);
     const settings = Object.entries(specification.settings(parsed)).map(([key, value]) => fieldsText({ [key]: value }));
     this.mapping = `the mapping ${specification.name}`;
-    const { scenario, seed } = readScript(settings.join('\n'), this.mapping);
+    const { scenario, seed } = readScript(settings.join('\n'), this.mapping, protocolNamed);
     this.run = new StillRun(scenario, { seed, ...options });
     this.steps = steps;
     this.translation = specification.translate(parsed, this.run);

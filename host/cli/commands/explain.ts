@@ -79,7 +79,8 @@ async function explain(file: string, flags: ExplainFlags, context: CommandContex
   const { explainWithRepro } = await import('../../tasks/campaign/explain.js');
   const { furtherLines, keyStoryScreen, leftOutLines } =
     await import('../../../analysis/report/text/explain-screen.js');
-  const { shrunkName, writeUnderFreeName } = await import('../../tasks/campaign/repro-files.js');
+  const { shrunkName } = await import('../../tasks/campaign/repro-files.js');
+  const { writeUnderFreeName } = await import('../../tasks/campaign/write-repro.js');
   const isFull = flags.full === true;
   const isText = flags.mermaid !== true && flags.json !== true;
   const printStory = (story: KeyStory): void => terminal.out(keyStoryScreen(story, terminal, isFull));

@@ -27,6 +27,7 @@ import {
   BUG_HELP,
   COMMON_OPTIONS,
   countOption,
+  FULL_HELP,
   MORE_OPTIONS,
   POOL_HELP,
   seedOption,
@@ -36,7 +37,7 @@ import {
   workersOption,
 } from '../options.js';
 import { campaignLine } from '../../../analysis/report/reproduce.js';
-import { FULL_HELP, printFailure, printRepro, type ReportFlags } from '../print-failure.js';
+import type { ReportFlags } from '../print-failure.js';
 import { printInputError } from '../print-input-error.js';
 import { MATRIX_HELP, writeMatrix } from '../write-matrix.js';
 import type { Settings } from '../../../harness/index.js';
@@ -119,6 +120,8 @@ Examples:
   splitbrain fuzz mine.ts --watch`,
     )
     .action(async (name: string, flags: FuzzFlags) => {
+      // The other modes need threads with other settings, or none.
+      if (flags.pool === undefined && flags.watch !== true && flags.coverage !== true) context.pool.prepare();
       const target = await chosenScenario(name, 'fuzz', flags.bug, context.terminal);
       checkOutputs([flags.junit, flags.html], [target]);
       if (flags.watch === true) done(await watchFuzz(target, flags, context));
@@ -231,6 +234,7 @@ async function printWorstFailure(report: FuzzReport, flags: ReportFlags, context
   const { terminal } = context;
   const first = worstFailure(report);
   if (first === undefined) return 0;
+  const { printFailure, printRepro } = await import('../print-failure.js');
   // Two kinds of failure cannot be replayed: one whose run never finished (so it has no digest), and one whose repro
   // file could not be written.
   if (first.digest === null || (first.unwritten !== undefined && first.small === undefined)) {

@@ -7,8 +7,8 @@ import { label } from '../../../analysis/report/text/layout.js';
 import { type CommandContext, type TaskFlags, taskOptions } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { latestFailure, rememberFailure } from '../latest-failure.js';
-import { countOption, workersOption } from '../options.js';
-import { FULL_HELP, printFailure } from '../print-failure.js';
+import { countOption, FULL_HELP, workersOption } from '../options.js';
+import { printFailure } from '../print-failure.js';
 import { Interrupted } from '../../workers/pool/interruption.js';
 
 type ShrinkFlags = TaskFlags<ShrinkOptions> & { readonly full?: boolean };

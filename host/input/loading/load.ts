@@ -91,7 +91,7 @@ async function loadYaml(text: string, file: string, load?: LoadExports): Promise
   return readYamlWith(text, file, { ...sources, programSource: await yamlPrograms(text, file) });
 }
 
-async function seriesSource(base: string): Promise<ProtocolSources> {
+async function seriesSource(base: string): Promise<Pick<ProtocolSources, 'readSeries'>> {
   const { readLoadSeries } = await import('../../../analysis/failure-logs/load-series.js');
   return {
     readSeries(written, column) {

@@ -1,7 +1,6 @@
 import { join, parse } from 'node:path';
 import { UsageError } from '../../../base/errors.js';
-import { isFolder, isYaml, namesIn, textIfReadable } from '../files/files.js';
-import { isCode } from './load.js';
+import { isCodeFile, isFolder, isYaml, namesIn, textIfReadable } from '../files/files.js';
 import { shellWord } from '../../../analysis/report/shell-words.js';
 
 /** The folder into which `init` writes its scenario. */
@@ -19,7 +18,7 @@ const TEST_FILE = /\.(test|spec)\.\w+$/;
  * @throws UsageError if the folder has several scenarios, or none
  */
 export function scenarioInFolder(target: string, { mayBeEmpty = false } = {}): string | undefined {
-  if (isYaml(target) || isCode(target) || !isFolder(target)) return undefined;
+  if (isYaml(target) || isCodeFile(target) || !isFolder(target)) return undefined;
   const own = scenarioFiles(target);
   const files = own.length > 0 ? own : scenarioFiles(join(target, INIT_FOLDER));
   if (files.length === 1 || (files.length === 0 && mayBeEmpty)) return files[0];
@@ -38,7 +37,7 @@ export function scenarioInFolder(target: string, { mayBeEmpty = false } = {}): s
 
 function scenarioFiles(folder: string): string[] {
   const files = namesIn(folder)
-    .filter((name) => (isYaml(name) || isCode(name)) && !TEST_FILE.test(name))
+    .filter((name) => (isYaml(name) || isCodeFile(name)) && !TEST_FILE.test(name))
     .map((name) => join(folder, name));
   const conventional = files.filter((file) => parse(file).name === 'scenario');
   if (conventional.length > 0) return conventional;

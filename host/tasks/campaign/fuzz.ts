@@ -18,14 +18,13 @@ import { CampaignFile } from './campaign-file.js';
 import { CampaignFolder } from './campaign-folder.js';
 import { campaignKey, campaignName, type CampaignKey } from './campaign-key.js';
 import { coverageOfCampaign } from './campaign-coverage.js';
-import { examineFailures, knownCauses } from './examine-failures.js';
 import { fuzzReport } from './fuzz-report.js';
 import { ReportBudget } from './report-budget.js';
 import { ReproFiles, type SavedFailure } from './repro-files.js';
 import { SeedRunner } from './seed-runner.js';
 import { TestProgress } from './test-progress.js';
 import { seedSeries, type SeedSeries } from './seeds.js';
-import { shrinkFailures } from './shrink-failures.js';
+import { JSON_REPROS } from './repro-format.js';
 import type { Repro } from '../../../analysis/diagnosis/repro/repro.js';
 import { withTimeLimit } from '../deadline.js';
 import { tryInvariants } from './try-invariants.js';
@@ -142,12 +141,8 @@ export function fuzzKnownFirst(
     checkFolder(out);
     const folder = new CampaignFolder(out, task.log);
     const file = new CampaignFile(folder, key);
-    const repros = new ReproFiles(
-      folder,
-      campaignName(key),
-      options.yaml === true ? '.yaml' : '.json',
-      seriesOf(key, options),
-    );
+    const format = options.yaml === true ? (await import('./write-repro.js')).YAML_REPROS : JSON_REPROS;
+    const repros = new ReproFiles(folder, campaignName(key), format, seriesOf(key, options));
 
     const { failing, from } = await savedWork(file, known, options, task);
     const report = failureReporter(repros, options, task);
@@ -163,6 +158,7 @@ export function fuzzKnownFirst(
     };
     save();
     if (options.keepGoing === true && state.failed > 0 && !task.signal.aborted) {
+      const { examineFailures } = await import('./examine-failures.js');
       file.examined = await examineFailures(state, file.examined, options, task);
       save();
     }
@@ -173,7 +169,10 @@ export function fuzzKnownFirst(
     const failures = withExaminations(state.failures, file.examined).map((failure) => repros.save(failure));
     // Minor failures may have preceded the one that has ended the campaign.
     const explained = options.keepGoing === true ? failures : (byRankedCause(failures)[0] ?? []);
-    const small = options.shrink === false ? undefined : await shrinkFailures(explained, repros, task, budget);
+    const shrinks = options.shrink !== false && explained.length > 0;
+    const small = shrinks
+      ? await (await import('./shrink-failures.js')).shrinkFailures(explained, repros, task, budget)
+      : undefined;
     const coverage = coverageOfCampaign(state.tally, folder, key.shard);
     const asked = askedOfCampaign((key.shard?.of ?? 1) === 1 ? state.runs : 0);
     const summary = withComparison(
@@ -275,7 +274,9 @@ async function keyOf(
     ...(shard !== undefined && { shard: { shard: shard.index - 1, of: shard.count } }),
   };
   const key = campaignKey(scenario, await withPlantedBug(scenario, given), await programFiles(scenario, executor));
-  return { ...key, ...(setAside && { setAside: await knownCauses(setAside, task) }) };
+  if (setAside === undefined) return key;
+  const { knownCauses } = await import('./examine-failures.js');
+  return { ...key, setAside: await knownCauses(setAside, task) };
 }
 
 /** Runs the seeds that are known to have failed, each with its stored plan if it has one. Returns null if all pass. */
@@ -324,7 +325,11 @@ async function search(
     const coverageId = options.coverage === true ? randomUUID() : undefined;
     const total = runs === Infinity ? null : runs;
     const progress = new TestProgress(task, { stage: 'fuzz', done: from?.tally.runs ?? 0, total, text: key.scenario });
-    const seeds = new SeedRunner(key, { ...task, signal }, { readLog: file.readLog, coverageId, progress });
+    const seeds = new SeedRunner(
+      key,
+      { ...task, signal },
+      { readLog: file.readLog, coverageId, progress, foldsTotals: true },
+    );
     const workerCount = new WorkerCount(task);
 
     return runCampaign(

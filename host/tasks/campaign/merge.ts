@@ -20,6 +20,7 @@ import { withComparison } from '../../../harness/instances/outside-state.js';
 import { withTrialFailure, type ModulesTrial } from './try-modules.js';
 import { evidenceOfCampaign } from '../../../analysis/search/fuzz/campaign-evidence.js';
 import { askedOfCampaign, outcomeFields, outcomeOf } from '../../../harness/verdict/outcome.js';
+import { JSON_REPROS } from './repro-format.js';
 
 /** Options for {@link mergeCampaigns}. */
 export interface MergeOptions {
@@ -63,7 +64,7 @@ export async function mergeCampaigns(files: readonly string[], options: MergeOpt
   const modules = searched.failed > 0 ? {} : mergedTrial(shards, positionOf);
   const state = withTrialFailure(searched, modules);
   const folder = new CampaignFolder(out, onLog);
-  const repros = new ReproFiles(folder, campaignName(key), '.json', series);
+  const repros = new ReproFiles(folder, campaignName(key), JSON_REPROS, series);
   const examined = Object.fromEntries(shards.flatMap((shard) => Object.entries(shard.examined ?? {})));
   const present = new Set(shards.map((shard) => shard.place.shard));
   const missing = Array.from({ length: place.of }, (_, shard) => shard)

@@ -1,23 +1,17 @@
-import { refuseHistory } from '../../input/files/refuse-history.js';
 import { createHash } from 'node:crypto';
-import { dirname } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { definedFields } from '../../../base/maps.js';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
 import type { CampaignFailure } from '../../../analysis/search/fuzz/causes.js';
-import { reproText } from '../../../analysis/diagnosis/repro/repro-text.js';
-import { reproYaml } from '../../../analysis/diagnosis/repro/repro-yaml.js';
-import { isScript, isYaml, readText } from '../../input/files/files.js';
-import { writeOutput, type Output } from '../../output/write-output.js';
-import { withBase, withLocatedScenario } from '../../input/files/scenario-location.js';
+import { isScript, readText } from '../../input/files/files.js';
+import { withLocatedScenario } from '../../input/files/scenario-location.js';
 import { urlMask } from '../../workers/passwords.js';
 import type { FuzzReport } from '../../../analysis/report/json/campaign-reports.js';
 import type { CampaignFolder } from './campaign-folder.js';
 import { positionIn, seedSeries, type SeedSeries } from './seeds.js';
 import { UsageError } from '../../../base/errors.js';
 import type { Executor } from '../../workers/pool/executor.js';
-import { PACKAGE_URL } from '../../../base/node/package-root.js';
-import { joinPath, relativePath } from '../../../base/node/native-paths.js';
+import { joinPath } from '../../../base/node/native-paths.js';
+import { FREE_NAME, JSON_REPROS, writeReproAs, type ReproFormat } from './repro-format.js';
 
 export interface SavedFailure extends CampaignFailure {
   readonly file: string;
@@ -38,7 +32,7 @@ export class ReproFiles {
   constructor(
     private readonly folder: CampaignFolder,
     private readonly name: string,
-    private readonly extension: '.json' | '.yaml' = '.json',
+    private readonly format: ReproFormat = JSON_REPROS,
     private readonly series: SeedSeries = seedSeries('1'),
   ) {}
 
@@ -64,30 +58,21 @@ export class ReproFiles {
   }
 
   pathOf(seed: string): string {
-    return joinPath(this.folder.path, `${this.name}-${namePart(seed)}${this.extension}`);
+    return joinPath(this.folder.path, `${this.name}-${namePart(seed)}${this.format.extension}`);
   }
 
   write(file: string, repro: Repro): Written {
     let written = file;
-    const unwritten = this.folder.attempt(() => (written = writeUnderFreeName(file, repro)));
+    const unwritten = this.folder.attempt(() => (written = writeReproAs(this.format, file, repro, FREE_NAME)));
     return unwritten === undefined ? { file: written } : { file, unwritten };
   }
-}
-
-/**
- * Writes a repro under the first free name: `a.json`, `a-2.json`, … An existing file with different content is never
- * overwritten, because it holds another failure or a user's edits.
- *
- * @returns the name used
- */
-export function writeUnderFreeName(file: string, repro: Repro): string {
-  return writeRepro(file, repro, { ifTaken: 'next-name' });
 }
 
 /** @throws UsageError if the file is not a valid repro */
 export async function readReproFile(file: string): Promise<Repro> {
   // The schema is slow to load, and a campaign without failures never needs it.
   const { readRepro } = await import('../../../analysis/diagnosis/repro/repro.js');
+  const { refuseHistory } = await import('../../input/files/refuse-history.js');
   const text = readText(file);
   if (/^.{0,40}"splitbrain-trace"/.test(text))
     throw new UsageError(
@@ -103,22 +88,6 @@ export async function readReproFile(file: string): Promise<Repro> {
 export async function readReproOrScript(file: string, executor: Executor): Promise<Repro> {
   if (!isScript(file)) return readReproFile(file);
   return (await executor.submit({ kind: 'script-repro', target: file, settings: {}, isStart: false })).repro;
-}
-
-/** Writes a repro as YAML if the file name ends in `.yaml`, and as JSON otherwise. */
-export function writeRepro(file: string, repro: Repro, output: Output): string {
-  const saved = withBase(repro, file);
-  return writeOutput(file, [isYaml(file) ? reproYaml(saved, schemaFrom(dirname(file))) : reproText(saved)], output);
-}
-
-/**
- * Returns the relative path to the repro schema. Returns undefined if the schema or the folder is outside the working
- * directory, because the path would not be portable.
- */
-function schemaFrom(folder: string): string | undefined {
-  const schema = fileURLToPath(new URL('docs/schema/repro.schema.json', PACKAGE_URL));
-  const isWithin = (path: string): boolean => !relativePath(process.cwd(), path).startsWith('..');
-  return isWithin(schema) && isWithin(folder) ? relativePath(folder, schema) : undefined;
 }
 
 /** Returns the file name for a minimized repro: `a.json` becomes `a-small.json`. */

@@ -1,6 +1,7 @@
 import { append, definedFields } from '../../../base/maps.js';
 import { NO_FAULTS } from '../../../analysis/search/fuzz/fault-tally.js';
 import { isSameRun, type HungRun } from '../../../analysis/search/fuzz/hung-runs.js';
+import { BATCH } from '../../../analysis/search/fuzz/seed-index.js';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
 import type { FuzzOptions, SeedOutcome } from '../../../analysis/search/index.js';
 import type { FileReads, ReadLog } from '../../input/loading/file-reads.js';
@@ -14,7 +15,6 @@ import {
 } from '../../workers/pool/executor.js';
 import type { Task } from '../task.js';
 import type { CampaignKey } from './campaign-key.js';
-import { pastKnownCauses } from './examine-failures.js';
 import { overdueSeedListener } from './overdue-seed-listener.js';
 import type { TestProgress } from './test-progress.js';
 import { Interrupted } from '../../workers/pool/interruption.js';
@@ -27,7 +27,9 @@ const UNRUNNABLE_MAX = 5;
 
 /** The intended duration of a batch on a remote worker. The load on the queue depends on the number of batches. */
 const REMOTE_BATCH_MS = 1_000;
-const REMOTE_BATCH_SEEDS_MAX = 2_000;
+/** A thread must be handed each batch, which costs about a millisecond. */
+const LOCAL_BATCH_MS = 150;
+const BATCH_SEEDS_MAX = 2_000;
 
 interface SeedRunnerOptions extends Pick<FuzzOptions, 'both' | 'warnings'> {
   readonly readLog?: ReadLog;
@@ -35,6 +37,8 @@ interface SeedRunnerOptions extends Pick<FuzzOptions, 'both' | 'warnings'> {
   /** Repros of earlier failures of the seeds. */
   readonly stored?: readonly Repro[];
   readonly coverageId?: string | undefined;
+  /** True if the caller only adds the outcomes up. See `foldTotals`. */
+  readonly foldsTotals?: boolean;
 }
 
 /**
@@ -62,11 +66,13 @@ export class SeedRunner {
     private readonly options: SeedRunnerOptions = {},
   ) {}
 
-  /** The number of seeds that a remote worker runs in `REMOTE_BATCH_MS`; undefined if that is not known. */
+  /** The number of seeds that a worker runs in the intended duration of a batch; undefined if that is not known. */
   get batch(): number | undefined {
     const { seeds, ms } = this.recent;
-    if (seeds === 0 || this.task.executor.cluster === undefined) return undefined;
-    return Math.min(Math.ceil((REMOTE_BATCH_MS * seeds) / ms), REMOTE_BATCH_SEEDS_MAX);
+    if (seeds === 0) return undefined;
+    const isLocal = this.task.executor.cluster === undefined;
+    const fitting = Math.ceil(((isLocal ? LOCAL_BATCH_MS : REMOTE_BATCH_MS) * seeds) / ms);
+    return Math.min(isLocal ? BATCH * Math.ceil(fitting / BATCH) : fitting, BATCH_SEEDS_MAX);
   }
 
   /**
@@ -113,6 +119,7 @@ export class SeedRunner {
   private async pastKnownCauses(outcomes: readonly SeedOutcome[]): Promise<readonly SeedOutcome[]> {
     const { setAside } = this.key;
     if (setAside === undefined) return outcomes;
+    const { pastKnownCauses } = await import('./examine-failures.js');
     return Promise.all(outcomes.map((outcome) => pastKnownCauses(outcome, setAside, this.task)));
   }
 
@@ -127,11 +134,12 @@ export class SeedRunner {
     const optional = {
       ...(hung.length > 0 && { hung }),
       ...(isImpatient && { isImpatient }),
-      ...definedFields(this.options, ['stored', 'coverageId', 'both', 'warnings']),
+      ...definedFields(this.options, ['stored', 'coverageId', 'both', 'warnings', 'foldsTotals']),
       ...(bug !== undefined && { bug }),
       ...(isolated && { announcesSteps: true }),
       ...(executor.cluster && { limitMs: 2 * REMOTE_BATCH_MS }),
     };
+    const startMs = performance.now();
     let elapsedMs = 0;
     const reads: FileReads = {};
     const onTest = this.options.progress?.watch(seeds);
@@ -148,6 +156,7 @@ export class SeedRunner {
         },
       )
       .finally(() => this.options.readLog?.add(reads, this.task.log));
+    if (executor.cluster === undefined) elapsedMs = performance.now() - startMs;
     if (elapsedMs > 0)
       this.recent = { seeds: this.recent.seeds / 2 + outcomes.length, ms: this.recent.ms / 2 + elapsedMs };
     return outcomes;

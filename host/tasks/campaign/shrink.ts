@@ -6,7 +6,8 @@ import { checkTestName, writeTest } from '../../input/files/test-file.js';
 import { runTask, type TaskOptions } from '../task.js';
 import { currentFailure } from './current-failure.js';
 import { shrinkOnWorkers, unusableRepro } from './shrink-on-workers.js';
-import { readReproFile, shrunkName, writeUnderFreeName, writeRepro } from './repro-files.js';
+import { readReproFile, shrunkName } from './repro-files.js';
+import { writeUnderFreeName, writeRepro } from './write-repro.js';
 
 /** Options for {@link shrink}. */
 export interface ShrinkOptions extends TaskOptions {

@@ -7,7 +7,8 @@ import { exploreProgress } from '../../../analysis/report/text/explore-screen.js
 import type { SeedOutcome } from '../../../analysis/search/index.js';
 import { isAboutService } from '../../../harness/check/liveness.js';
 import { isAboutTiming } from '../../../analysis/search/explore/model/limits/timing-checks.js';
-import { namePart, readReproFile, shrunkName, writeUnderFreeName } from '../campaign/repro-files.js';
+import { namePart, readReproFile, shrunkName } from '../campaign/repro-files.js';
+import { writeUnderFreeName } from '../campaign/write-repro.js';
 import { ignoreRunaway, QUICK_SHRINK, shrinkOnWorkers } from '../campaign/shrink-on-workers.js';
 import { checkArgument, rules } from '../check-options.js';
 import { CAMPAIGN_FOLDER, EXPLORE_MS } from '../defaults.js';

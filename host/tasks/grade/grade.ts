@@ -9,7 +9,7 @@ import { feedbackText } from '../../../analysis/report/text/grade-screen.js';
 import { withoutCrashes } from '../../../teaching/grading/crash-blame.js';
 import { GOAL_SEEDS } from '../../../teaching/exercises/goal-seeds.js';
 import type { Exercise, Goal } from '../../../teaching/exercises/index.js';
-import { writeRepro } from '../campaign/repro-files.js';
+import { writeRepro } from '../campaign/write-repro.js';
 import { seedsFrom } from '../campaign/seeds.js';
 import { checkArgument, rules } from '../check-options.js';
 import { GRADE_FOLDER } from '../defaults.js';

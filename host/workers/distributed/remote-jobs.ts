@@ -37,6 +37,7 @@ export const remoteJobSchema = z.discriminatedUnion('kind', [
     swarm: z.literal(true),
     limitMs: count.optional(),
     announcesSteps: z.boolean().optional(),
+    foldsTotals: z.boolean().optional(),
     coverageId: name.optional(),
   }),
   z.strictObject({

@@ -39,7 +39,7 @@ const SEEDS = 4;
 const ROTATED_INSTANCES = 7;
 /** The number of seeds among which those with crashes are sought. All are compared if a variable carries state. */
 const SEEDS_SCANNED = 20;
-/** No further seed starts after this many events. */
+/** A further seed starts only if it is likely to end within this many events in all. */
 const EVENTS_MAX = 200_000;
 /** After reading this many values, the variables are compared only at the end of the run. */
 const WATCHED_VALUES_MAX = 300_000;
@@ -105,7 +105,7 @@ function matchesOwnModules(
     const isSame = repeatsOwn() && repeatsOwn();
     if (!isSame && !behaveAlike(runTwice(scenario, run), runTwice(shared, run))) return false;
     events += own.events;
-    if (events > EVENTS_MAX) break;
+    if (events + own.events > EVENTS_MAX) break;
   }
   return true;
 }
@@ -147,7 +147,7 @@ function firstDifference(scenario: Scenario, modules: ReloadedModules, runs: rea
     events += shared.result.events;
     results.push(shared.result);
     const isEnough = results.length >= SEEDS && suspected === undefined;
-    if (isEnough || events > EVENTS_MAX) break;
+    if (isEnough || events + shared.result.events > EVENTS_MAX) break;
   }
   const violations = results.flatMap((result) => result.violations.slice(0, 1));
   if (violations.length === results.length)

@@ -154,7 +154,7 @@ async function reproOf(run: ScenarioRun, settings: Settings): Promise<Repro | un
   }
   const [warning] = run.warnings;
   if (warning === undefined) return undefined;
-  const { reproOfWarning } = await import('../../../analysis/search/fuzz/warned-runs.js');
+  const { reproOfWarning } = await import('../../../analysis/search/fuzz/seed-warnings.js');
   return reproOfWarning(run, warning, settings);
 }
 

@@ -3,6 +3,7 @@ import { originOf } from '../../../analysis/diagnosis/repro/origin.js';
 import type { HostServices } from '../../../engine/index.js';
 import { inMacrotask } from '../../../base/node/macrotask.js';
 import { fuzzSeed, type SeedOutcome } from '../../../analysis/search/index.js';
+import { foldTotals } from '../../../analysis/search/fuzz/fold-totals.js';
 import { plainSeed } from '../../../analysis/search/fuzz/plain-seed.js';
 import { SHARED, type Job, type WorkerMessage } from '../pool/jobs.js';
 import { awaitLateHandlers } from '../pool/late-handlers.js';
@@ -62,5 +63,5 @@ export async function executeSeeds(
     await awaitLateHandlers();
     if (job.swarm && (outcomes.at(-1)!.verdict === 'violation' || now() > endMs)) break;
   }
-  return outcomes;
+  return job.foldsTotals === true ? foldTotals(outcomes) : outcomes;
 }

@@ -1,6 +1,5 @@
 import type { HostServices } from '../../../engine/index.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
-import { executeRun } from '../jobs/run-job.js';
 import { loadScenario } from '../../input/loading/load.js';
 import { locateFrame } from '../../input/loading/user-sources.js';
 import { toolActivity } from '../../../base/node/tool-activity.js';
@@ -80,7 +79,9 @@ export async function runJob(job: RunningJob, context: JobContext): Promise<unkn
 async function execute(job: RunningJob, { host, load, underWatch, progress, post }: JobContext): Promise<unknown> {
   switch (job.kind) {
     case 'run':
-      return executeRun(job, load, host, (done, time) => post({ type: 'progress', done, ...(time && { time }) }));
+      return (await import('../jobs/run-job.js')).executeRun(job, load, host, (done, time) =>
+        post({ type: 'progress', done, ...(time && { time }) }),
+      );
     case 'replay':
       return (await import('../jobs/replay-job.js')).executeReplay(job, load, host);
     case 'verify':

@@ -124,6 +124,8 @@ export type Job =
       readonly hung?: readonly HungRun[];
       /** Gives up on a step after a tenth of the usual time. The caller must confirm a hang that decides a verdict. */
       readonly isImpatient?: boolean;
+      /** See `foldTotals`. */
+      readonly foldsTotals?: boolean;
       /** See `FuzzOptions.both`. */
       readonly both?: boolean;
       /** See `FuzzOptions.warnings`. */

@@ -34,6 +34,10 @@ const STUCK_MS = { abandoned: 2_000, idle: 30_000 } as const;
 /** A stray timer of the user's code may keep an idle thread from answering. */
 const FORGETTING_MS = 1_000;
 
+// The bundler can put this module in any subfolder of dist.
+const JOB_WORKER = '../workers/worker.js';
+const CHECK_WORKER = '../workers/check-worker.js';
+
 type Settle = (value: unknown) => void;
 
 /**
@@ -86,6 +90,11 @@ class WatchedWorker {
     for (const field of [SHARED.handler, SHARED.seed, SHARED.stop, SHARED.hashing])
       Atomics.store(this.shared, field, 0);
     return new Promise((resolve, reject) => this.follow(worker, job, options, resolve as Settle, reject));
+  }
+
+  /** Starts the thread without a job. It does not keep the process alive. */
+  prepare(): void {
+    (this.worker ??= this.start()).unref();
   }
 
   /**
@@ -321,6 +330,19 @@ export class WorkerPool implements Executor {
     return answers.includes(true);
   }
 
+  /**
+   * Starts the first thread, which then loads the engine while this one loads the code that will submit its jobs.
+   *
+   * @internal
+   */
+  prepare(): void {
+    if (this.all.length > 0 || isDebugged()) return;
+    const worker = new WatchedWorker(this.state, JOB_WORKER);
+    this.all.push(worker);
+    this.idle.push(worker);
+    worker.prepare();
+  }
+
   async submit<J extends Job>(job: J, options: SubmitOptions = {}): Promise<ResultOf<J>> {
     if (job.kind === 'grade') {
       const { gradeInProcess } = await import('../../tasks/grade/grade-in-process.js');
@@ -336,8 +358,7 @@ export class WorkerPool implements Executor {
   }
 
   private async runInWorker<J extends Job>(job: J, options: SubmitOptions): Promise<ResultOf<J>> {
-    // The bundler can put this module in any subfolder of dist.
-    const file = job.kind === 'check' ? '../workers/check-worker.js' : '../workers/worker.js';
+    const file = job.kind === 'check' ? CHECK_WORKER : JOB_WORKER;
     const idle = this.idle.findLastIndex((one) => one.file === file);
     let worker = idle === -1 ? undefined : this.idle.splice(idle, 1)[0];
     if (worker === undefined) this.all.push((worker = new WatchedWorker(this.state, file)));

@@ -1,7 +1,7 @@
 import type { CompiledEsModule } from './compile-file.js';
 import { positionAt, syntaxFailure } from './load-failure.js';
 import type { ImportEntry } from './module-interface.js';
-import { Binding, ModuleRecord, type Names } from './module-record.js';
+import { Binding, LazyBinding, ModuleRecord, type Names } from './module-record.js';
 import { createNamespace } from './create-namespace.js';
 
 type Setter = (value: unknown) => void;
@@ -84,13 +84,7 @@ export class EsModule extends ModuleRecord {
   }
 
   namespace(): Binding {
-    if (this.namespaceBinding === undefined) {
-      // The binding must exist before the object, because a module can export its own namespace.
-      const binding = (this.namespaceBinding = new Binding(() => namespace));
-      const namespace = createNamespace(this);
-      binding.publish();
-    }
-    return this.namespaceBinding;
+    return (this.namespaceBinding ??= new LazyBinding(() => createNamespace(this)));
   }
 
   private starBinding(name: string): Binding | undefined {

@@ -44,6 +44,18 @@ export class Binding {
   }
 }
 
+/** A constant that is created on first use. A package exports many namespaces that no module imports. */
+export class LazyBinding extends Binding {
+  constructor(create: () => object) {
+    let value: object | undefined;
+    super(() => (value ??= create()));
+  }
+
+  override subscribe(set: (value: unknown) => void): void {
+    set(this.read());
+  }
+}
+
 export type Names = ReadonlySet<string> | ReadonlyMap<string, unknown>;
 
 /** One process's instance of a module, as an ES module sees it. The fields are those of "Cyclic Module Records". */

@@ -4,7 +4,7 @@ import { defineProtocol } from '../../../engine/index.js';
 import { defineScenario, runScenario, type Scenario } from '../../../harness/index.js';
 import { rankedGaps } from '../../../harness/reach/gaps.js';
 import { TallySum } from '../../../analysis/search/fuzz/campaign-tally.js';
-import { warningsOfSeed } from '../../../analysis/search/fuzz/warned-runs.js';
+import { warningsOfSeed } from '../../../analysis/search/fuzz/seed-warnings.js';
 import { fuzzSeed } from '../../../analysis/search/index.js';
 
 /** A store without messages. `claim` keeps only its first value, and `hang` is never answered after 100 ms. */

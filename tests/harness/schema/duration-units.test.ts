@@ -15,6 +15,7 @@ import { scenarioNamed } from '../../../scenarios/index.js';
 import { readLesson } from '../../../teaching/reader/read-lesson.js';
 import { changedRepro } from '../../../visualizer/interactive/changed-repro.js';
 import { LiveEngine } from '../../../visualizer/live/live-engine.js';
+import { protocolNamed } from '../../../harness/built-in-protocols.js';
 
 const NEEDS_UNIT = 'expected a duration with a unit, such as 2000ms or 2000us, got 2000';
 const BASE = { name: 'mine', summary: 'Short.', protocol: 'raft', nodes: 3, until: '1s' };
@@ -114,7 +115,7 @@ describe('other inputs', () => {
     "a setting of a study's fleet": (time) => study(`${traced}\nset: { replacement: ${time} }`),
     "an experiment's distribution": (time) => readSettings(scenarioNamed('quorum/pbs'), { latency: time }),
     "a script's fault": (time) =>
-      readScript(`protocol: raft\n\nfault { do: pause, target: n1, for: ${time} }\n`, 's.txt'),
+      readScript(`protocol: raft\n\nfault { do: pause, target: n1, for: ${time} }\n`, 's.txt', protocolNamed),
     "a lesson's setting": (time) => lesson(`set: { until: ${time} }`),
     'a repro in YAML': (time) => readRepro(`${stringify(REPRO)}until: ${time}`, 'r.yaml'),
     "the visualizer's form": (time) => form({ until: time }),
@@ -139,7 +140,10 @@ describe('files that splitbrain wrote', () => {
     (name) => {
       const warnings: string[] = [];
       const read = (fields) =>
-        readYamlWith(stringify({ ...BASE, name, ...fields }), 'a.yaml', { warn: (text) => warnings.push(text) });
+        readYamlWith(stringify({ ...BASE, name, ...fields }), 'a.yaml', {
+          protocolNamed,
+          warn: (text) => warnings.push(text),
+        });
       expect(read({ clients }).clients.timeout).toBe(2000);
       expect(warnings).toEqual([expect.stringContaining('reading clients.timeout as microseconds')]);
       expect(() => read({ faults: [{ do: 'heal', at: 2000 }] })).toThrow(NEEDS_UNIT);

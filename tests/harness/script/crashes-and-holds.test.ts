@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { runScript, runScenario, type Scenario } from '../../../harness/index.js';
 import { readScript } from '../../../harness/script/read-script.js';
 import { prefixOf } from '../../../harness/script/script-prefix.js';
+import { protocolNamed } from '../../../harness/built-in-protocols.js';
 
 const SEEDS = Array.from({ length: 8 }, (_, i) => i + 1);
 
@@ -121,7 +122,7 @@ describe("a node's messages to itself", () => {
   });
 
   it('are released before a search continues the script', () => {
-    const { scenario } = readScript(PROPOSAL, 'script');
+    const { scenario } = readScript(PROPOSAL, 'script', protocolNamed);
     const prefix = { text: PROPOSAL, omitted: [] };
     const { interventions } = prefixOf({ ...scenario, file: 'script', prefix } as unknown as Scenario, {});
     const delivered = interventions.flatMap((action) => (action.do === 'deliver' ? action.message : []));

@@ -92,6 +92,31 @@ it('a campaign does not load the catalogue for `defineScenario` either', ({ onTe
   expect(stderr.includes('api/scenarios.js')).toBe(false);
 });
 
+it('a passing campaign loads neither the engine in its main thread, nor the catalogue in its worker', ({
+  onTestFinished,
+}) => {
+  const place = new Workplace();
+  onTestFinished(() => place.remove());
+  place.write('toy.ts', toyScenario({}));
+  const hooks = String.raw`import { writeSync } from 'node:fs';
+    import { isMainThread } from 'node:worker_threads';
+    export function load(url, context, next) {
+      const loaded = next(url, context);
+      for (const [, path] of String(loaded.source).matchAll(/^\/\/#region (\S+)/gm))
+        writeSync(2, (isMainThread ? 'main ' : 'worker ') + path + '\n');
+      return loaded;
+    }`;
+  const words = ['--import', registering(hooks), bin, 'fuzz', 'toy.ts', '--runs', '2'];
+  const { stderr, status } = spawnSync(process.execPath, words, { encoding: 'utf8', cwd: place.folder });
+  expect(status).toBe(0);
+  expect(stderr).toMatch(/^main host.tasks.campaign.fuzz\.ts$/m);
+  expect(stderr).toMatch(/^worker engine.simulation\.ts$/m);
+  expect(
+    stderr.match(/^main (engine.simulation|node_modules.(zod|yaml)|analysis.diagnosis.shrink.shrink).*/m),
+  ).toBeNull();
+  expect(stderr.match(/^worker protocols.raft.*/m)).toBeNull();
+});
+
 it('looking up one scenario does not build the rest of the catalogue', () => {
   const scenarios = new URL('../../../dist/api/scenarios.js', import.meta.url);
   const program = `import { catalogue, scenarioNamed } from ${JSON.stringify(scenarios.href)};

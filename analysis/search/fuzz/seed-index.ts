@@ -1,4 +1,4 @@
-/** The number of consecutive seeds that a campaign gives to one worker. */
+/** A campaign gives one worker this many consecutive seeds, or a multiple if they are quick. */
 export const BATCH = 8;
 
 /** Returns the position of a seed in its series: 6 for `7` and for `storm-7`. */

@@ -52,7 +52,7 @@ export const REAL_MEMBERS: Readonly<Record<string, string>> = {
   url: `URL URLPattern URLSearchParams Url domainToASCII domainToUnicode fileURLToPathBuffer format parse resolve
     resolveObject urlToHttpOptions`,
   util: `MIMEParams MIMEType TextDecoder TextEncoder _errnoException _exceptionWithHostPort _extend aborted callbackify
-    convertProcessSignalToExitCode debounce deprecate diff format formatWithOptions getCallSites inherits inspect isArray
+    convertProcessSignalToExitCode debounce deprecate diff format formatWithOptions inherits inspect isArray
     isDeepStrictEqual isPartialDeepStrictEqual markPromiseAsHandled parseEnv promisify stripVTControlCharacters
     toUSVString transferableAbortController transferableAbortSignal types`,
   'util/types': `isAnyArrayBuffer isArgumentsObject isArrayBuffer isArrayBufferView isAsyncFunction isBigInt64Array

@@ -4,6 +4,7 @@ import url from 'node:url';
 import util from 'node:util';
 import { consoleObject } from '../globals/console.js';
 import { processObject, workingDirectory } from '../globals/process-globals.js';
+import { callSites } from './call-sites.js';
 import { realModule, type BuiltInModules } from './built-in-module.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { moduleCopy } from './module-copy.js';
@@ -57,6 +58,7 @@ function utilModule(process: SimulatedProcess): object {
   return moduleCopy('util', {
     debuglog,
     debug: debuglog,
+    getCallSites: (...args: unknown[]) => callSites(process, args),
     getSystemErrorMap: () => linuxErrorMap(),
     getSystemErrorName: (errno: number) => linuxErrorWithNumber(errno)?.code ?? unknownError(errno),
     getSystemErrorMessage: (errno: number) => linuxErrorWithNumber(errno)?.description ?? unknownError(errno),

@@ -3,7 +3,7 @@ import { compileFunction } from 'node:vm';
 import { getOrInsert } from '../../../base/maps.js';
 import { compileActivity, type CompiledScript } from '../../../base/node/tool-activity.js';
 import { withCachedBcryptjs } from '../addons/bcryptjs.js';
-import { programFiles } from '../process/call-site.js';
+import { esModuleFiles, programFiles } from '../process/call-site.js';
 import { outsideProcess } from '../process/simulated-process.js';
 import { noteCompilerOutput, sourcePosition } from '../process/source-positions.js';
 import { cachedByPath } from './file-cache.js';
@@ -205,6 +205,7 @@ function compileEsModule(
   const face = { requests, stars, imports: new Map(imports), exports: new Map(exports) };
   const parameters = [...MODULE_PARAMETERS, ...(isCommonJsLike ? COMMONJS_PARAMETERS : [])];
   const instantiate = compile(file, prefix, code, parameters, scopes);
+  if (!isCommonJsLike) esModuleFiles.add(file);
   announce({ file, code: code.slice(0, -MODULE_END.length), before: prefix.length, after: MODULE_END.length });
   return { format: 'module', text, instantiate, face, isAsync, usesImportMeta, followsTsc, isCommonJsLike };
 }

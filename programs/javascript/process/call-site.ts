@@ -11,6 +11,9 @@ const NEAR_FRAMES = 6;
 /** The files that the module loader has compiled for simulated processes. */
 export const programFiles = new Set<string>();
 
+/** The program files that are ES modules, which Node names by their URLs. */
+export const esModuleFiles = new Set<string>();
+
 /** Set while a compiled program calls a hook. Its frames are not on the stack of JavaScript. */
 export const compiledCaller: { frames: (() => StackFrame[]) | null } = { frames: null };
 

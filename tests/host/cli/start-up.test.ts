@@ -102,13 +102,13 @@ it('a passing campaign loads neither the engine in its main thread, nor the cata
     import { isMainThread } from 'node:worker_threads';
     export function load(url, context, next) {
       const loaded = next(url, context);
-      for (const [, path] of String(loaded.source).matchAll(/^\/\/#region (\S+)/gm))
+      for (const [, path] of String(loaded.source).matchAll(/^\/\/ (\S+\.[jt]s)$/gm))
         writeSync(2, (isMainThread ? 'main ' : 'worker ') + path + '\n');
       return loaded;
     }`;
   const words = ['--import', registering(hooks), bin, 'fuzz', 'toy.ts', '--runs', '2'];
-  const { stderr, status } = spawnSync(process.execPath, words, { encoding: 'utf8', cwd: place.folder });
-  expect(status).toBe(0);
+  const { stderr, stdout } = spawnSync(process.execPath, words, { encoding: 'utf8', cwd: place.folder });
+  expect(stdout).toContain('0 failures');
   expect(stderr).toMatch(/^main host.tasks.campaign.fuzz\.ts$/m);
   expect(stderr).toMatch(/^worker engine.simulation\.ts$/m);
   expect(

@@ -115,6 +115,17 @@ describe('the process object', () => {
   });
 });
 
+test.each([
+  ['main.cjs', /^outer \/.*main\.cjs:2:21 1$/],
+  ['main.mjs', /^outer file:\/\/\/.*main\.mjs:2:21 1$/],
+])('util.getCallSites names %s as Node does', async (name, expected) => {
+  const text = `const { getCallSites } = process.getBuiltinModule('util');
+const outer = () => getCallSites(1);
+const sites = outer(), [{ functionName, scriptName, lineNumber, columnNumber }] = sites;
+console.log(functionName, [scriptName, lineNumber, columnNumber].join(':'), sites.length);`;
+  expect(await output({ [name]: text })).toEqual([expect.stringMatching(expected)]);
+});
+
 describe('output', () => {
   test('the console and the streams print in order, and piping does not close them', async () => {
     const text = `

@@ -1,6 +1,7 @@
 import { partOfNode, protocolOfNode } from '../../engine/layout/parts-of.js';
 import { nodeKindOf, type NodeKind } from '../../engine/protocol/node-kind.js';
-import { nodesOf, type Scenario } from '../schema/scenario.js';
+import { nodesOf } from '../schema/nodes-of.js';
+import type { Scenario } from '../schema/scenario.js';
 
 /**
  * Groups the nodes that may get faults. Services come first, as the others depend on them.

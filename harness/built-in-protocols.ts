@@ -1,5 +1,5 @@
 import { UsageError, type AnyProtocol } from '../engine/index.js';
-import { declareUnshared } from '../engine/drafts/unshared-states.js';
+import { declareUnshared } from '../engine/layout/unshared-states.js';
 import { protocols } from '../protocols/built-in.js';
 import { nearest } from './nearest.js';
 import type { Scenario } from './schema/scenario.js';

@@ -2,7 +2,7 @@ import { assert } from '../../base/errors.js';
 import type { ConfigurationFacts } from '../protocol/configuration.js';
 import type { Endpoint, EventId, PendingIndex } from './numbers.js';
 import { Choices } from '../random/choices.js';
-import { mayDraftOnlyDurable } from '../drafts/unshared-states.js';
+import { mayDraftOnlyDurable } from '../layout/unshared-states.js';
 import { Clocks } from '../nodes/clock.js';
 import { setupEnd, type SimulationConfig } from '../config.js';
 import { ContentCopier } from '../content/content-copier.js';

@@ -4,7 +4,7 @@ import { UsageError } from '../../../base/errors.js';
 import type { Experiment, Scenario } from '../../../harness/index.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import type { ProtocolSources } from '../../../harness/schema/yaml.js';
-import { declareUnshared } from '../../../engine/drafts/unshared-states.js';
+import { declareUnshared } from '../../../engine/layout/unshared-states.js';
 import { loaders } from '../../../scenarios/generated/loaders.js';
 import { checkArgument, rules } from '../../tasks/check-options.js';
 import { extensionOf, isYaml, readText, shown, storedPath } from '../files/files.js';

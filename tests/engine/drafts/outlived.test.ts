@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ms } from '../../../engine/index.js';
-import { declareUnshared, mayDraftOnlyDurable } from '../../../engine/drafts/unshared-states.js';
+import { declareUnshared, mayDraftOnlyDurable } from '../../../engine/layout/unshared-states.js';
 import { marks, probe, runQuiet, type ProbeNode } from '../probe.js';
 
 /** At 1 ms, n1 stores a log entry in its volatile state. At 2 ms, it runs the test's action. */

@@ -1,4 +1,4 @@
-import { protocolsOf } from '../layout/parts-of.js';
+import { protocolsOf } from './parts-of.js';
 import { nodeKindOf } from '../protocol/node-kind.js';
 import type { AnyProtocol } from '../protocol/protocol.js';
 

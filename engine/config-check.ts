@@ -32,6 +32,7 @@ export function checkConfig(config: SimulationInput): void {
   checkTime(config.until, 'until', 'until');
   checkSettingTimes(config);
   checkWindow(config);
+  checkStopAt(config);
   checkWord(config.executionMode, 'executionMode', ['direct', 'recorded']);
   checkWord(config.choices?.missing, 'choices.missing', ['usual', 'default']);
   if (typeof config.seed !== 'string') {
@@ -79,6 +80,16 @@ function checkGroups({ groupSize, survivable }: SimulationInput): void {
       'groups',
       'survivable cannot be combined with groupSize, because it preserves a majority of all nodes, not of each group',
     );
+}
+
+function checkStopAt({ stopAt }: SimulationInput): void {
+  if (stopAt === undefined) return;
+  const names = [stopAt?.mark].flat();
+  if (names.length > 0 && names.every((name) => typeof name === 'string')) return;
+  throw new UsageError(
+    'option',
+    `stopAt: expected { mark: NAME } or a list of names there, got ${JSON.stringify(stopAt)}`,
+  );
 }
 
 const WINDOWS_MAX = 10_000;

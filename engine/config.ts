@@ -1,3 +1,4 @@
+import type { StopAt } from './events/stop-mark.js';
 import type { MembershipConfig } from './membership/membership-config.js';
 import type { ChoicesOptions } from './random/choices.js';
 import type { ClockConfig } from './nodes/clock.js';
@@ -263,6 +264,8 @@ export interface SimulationConfig {
   readonly survivable?: boolean;
   /** Virtual time at which the run ends, or at which its final phase begins. */
   readonly until: Micros;
+  /** Ends the run sooner, at a mark. Its `ending` is then `reached-mark`. */
+  readonly stopAt?: StopAt;
   /** @internal */
   readonly finalPhase?: FinalPhaseConfig;
   /**

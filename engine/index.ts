@@ -14,6 +14,7 @@ export {
   type Role,
   type TimerHandlers,
 } from './protocol/protocol.js';
+export type { StopAt } from './events/stop-mark.js';
 export type {
   ExpandedState,
   GivenStateHooks,

@@ -64,6 +64,16 @@ export class FinalPhase {
   ) {
     parts.clients.watch((completion) => (this.readers.size > 0 ? this.answered(completion) : this.note(completion)));
     this.beginAfter(kernel.config.until);
+    const { stopMark } = kernel.recorder;
+    if (stopMark !== null) stopMark.stop = () => kernel.now <= kernel.config.until && this.beginEarly();
+  }
+
+  /** Returns false if the phase has already begun, or is about to. */
+  private beginEarly(): boolean {
+    if (this.result !== null || this.isEarly) return false;
+    this.isEarly = true;
+    this.beginAfter(this.kernel.now);
+    return true;
   }
 
   private beginAfter(until: Micros): void {
@@ -78,9 +88,7 @@ export class FinalPhase {
       this.operations.push({ request: operation.request, args, type, result, node: kernel.nodes.ids[asked]! });
     if (!accessed.has(open.group)) accessed.set(open.group, new AccessedKeys(config.isBuiltInCheck));
     accessed.get(open.group)!.add(operation.request, args, config.isUpdate(operation.request), type === 'ok');
-    if (this.result !== null || this.isEarly || config.beginsEarly?.() !== true) return;
-    this.isEarly = true;
-    this.beginAfter(kernel.now);
+    if (config.beginsEarly?.() === true) this.beginEarly();
   }
 
   private begin(from: Micros): void {

@@ -118,9 +118,17 @@ export class RunLoop {
     return false;
   }
 
+  private get hasReachedMark(): boolean {
+    const { kernel, finalPhase } = this.system;
+    const { stopMark, violations } = kernel.recorder;
+    if ((stopMark?.reached ?? null) === null || this.isReopened || violations.length > 0) return false;
+    return finalPhase === null || finalPhase.result?.isOver === true;
+  }
+
   private stopped(): false {
     const { kernel, finalPhase, clients } = this.system;
     if (clients.setup?.failure) return this.end('stopped', clients.setup.failure);
+    if (this.hasReachedMark) return this.end('reached-mark');
     if (finalPhase?.result?.isOver === true && !this.isReopened)
       return finalPhase.isEarly ? this.end('stopped', 'ended early') : this.end('finished');
     if (!kernel.recorder.stopped) return this.end('violation');

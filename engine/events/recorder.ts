@@ -12,6 +12,7 @@ import { protocolFramesOf } from '../protocol-frames.js';
 import type { Micros } from '../time.js';
 import { KIND, KINDS, NONE, taped as tapedAt, type TraceLog, why as whyOf } from '../trace/log.js';
 import { OBSERVED_KINDS, type Violation } from '../trace/record.js';
+import { StopMark } from './stop-mark.js';
 
 /**
  * A callback that receives every event if the fault plan has triggers. Its arguments are numbers, encoded in the same
@@ -71,6 +72,8 @@ export class Recorder {
   /** True if the run is ending because an observer returned `'stop'`. */
   stopped = false;
   isReopened = false;
+  /** Null unless the run has a `stopAt`. */
+  readonly stopMark: StopMark | null;
   private readonly compare: boolean;
   private observer: SimulationConfig['observer'];
   private isObserved: readonly boolean[];
@@ -87,9 +90,15 @@ export class Recorder {
     private readonly now: () => Micros,
   ) {
     this.compare = config.compare === true;
+    this.stopMark = config.stopAt === undefined ? null : new StopMark(config.stopAt, () => this.stopAtMark());
     this.observer = config.observer;
     this.isObserved = config.observesOnlyOperations === true ? IS_OPERATION : IS_OBSERVED;
     this.hasListeners = this.compare || config.observer !== undefined;
+  }
+
+  private stopAtMark(): boolean {
+    if (this.isReopened || this.now() > this.config.until) return false;
+    return (this.stopping = true);
   }
 
   /** True if anything reads the notes of faults. */
@@ -121,6 +130,7 @@ export class Recorder {
 
   /** @param lost the number of unsynced writes that were lost */
   recordCrash(node: Endpoint, cause: EventId, lost: number, reason: string | undefined): EventId {
+    this.stopMark?.noteEvent('crash');
     return this.add(KIND.crash, node, cause, this.ending(lost, reason));
   }
 
@@ -255,10 +265,12 @@ export class Recorder {
     this.marks.set(name, (this.marks.get(name) ?? 0) + 1);
     const event = this.append(KIND.mark, node, cause, NONE, NONE, this.types.index(name), detail, taped);
     if (why !== undefined) this.trace?.addExplanation(why);
+    this.stopMark?.noteMark(name);
     return event;
   }
 
   recordFault(phase: 'begin' | 'end' | 'skipped', cause: EventId, sentence: string, note: Plain): EventId {
+    if (phase === 'begin') this.stopMark?.noteEvent('fault');
     const columns = { name: this.types.index(phase), body: note, why: this.types.index(sentence) };
     return this.add(KIND.fault, NONE, cause, columns);
   }

@@ -282,6 +282,7 @@ export interface RecordedViolation {
 /** Why a run ended. This is independent of the checkers' verdict. */
 export type Ending =
   | 'finished'
+  | 'reached-mark'
   | 'violation'
   | 'events-exhausted'
   | 'time-exhausted'

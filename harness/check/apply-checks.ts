@@ -75,15 +75,17 @@ function finishedRun(
   explored: ExploredFindings | undefined,
 ): FinishedRun {
   const workload = beforeFinalReads(result);
+  const hasReachedMark = result.ending === 'reached-mark';
   return {
-    scenario,
+    // No deadline after the mark can be missed.
+    scenario: hasReachedMark ? { ...scenario, until: workload.virtualTime } : scenario,
     addedFaults: options.faults ?? [],
     result,
     workload,
     events: watch?.events,
     recoveryFrom: recoveryStart(workload.quietSince, scenario, options),
     recoveryFromFor: (within) => recoveryStart(workload.quietSince, scenario, options, within),
-    isComplete: result.ending === 'finished' || watch?.hasRecovered === true,
+    isComplete: result.ending === 'finished' || hasReachedMark || watch?.hasRecovered === true,
     needsQuietPeriod: options.explored === undefined && needsQuietPeriod(scenario),
     livenessWaived: explored?.cutShort ?? whyLivenessWaived(scenario, options, workload),
     evidence: options.evidence !== false,

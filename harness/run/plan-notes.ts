@@ -7,6 +7,7 @@ import type { ScenarioRun } from '../check/scenario-run.js';
 import { smallerClusterNotes } from './smaller-cluster-notes.js';
 import { setupEnd } from '../../engine/config.js';
 import { byzantineLimits } from '../swarm/byzantine-limits.js';
+import { didYouMean } from '../nearest.js';
 import { dueAt } from '../check/written-faults.js';
 
 const SHOWN_MAX = 3;
@@ -32,6 +33,7 @@ export function planNotes(run: ScenarioRun, ofFuzzer: readonly string[] = fuzzer
     ...lateScript(scenario.script ?? [], scenario.until),
     ...(nodeKindOf(scenario.protocol).declaresMessages ? [] : programNotes(run)),
     ...byzantineNotes(run),
+    ...stopNotes(run),
     ...ofFuzzer,
   ];
   const { start = 0, stop = scenario.until } = scenario.clients ?? {};
@@ -47,6 +49,20 @@ export function planNotes(run: ScenarioRun, ofFuzzer: readonly string[] = fuzzer
 /** Returns notes about what the fuzzer chose and the scenario does not show: a smaller cluster, or a default fault. */
 export function fuzzerNotes(run: ScenarioRun): string[] {
   return [...smallerClusterNotes(run.scenario), ...faultModelNotes(run)];
+}
+
+/** Says whether a run with `stopAt` has ended there. */
+function stopNotes({ scenario: { stopAt }, result }: ScenarioRun): string[] {
+  if (stopAt === undefined) return [];
+  const wanted = [stopAt.mark].flat();
+  const mark = `the mark ${wanted.map((name) => `"${name}"`).join(' or ')}`;
+  if (result.ending === 'reached-mark')
+    return [`the run stopped at ${mark}, after ${formatDuration(result.finalPhase?.from ?? result.virtualTime)}`];
+  if (result.ending !== 'finished') return [];
+  const names = [...result.marks.keys()];
+  const hint = wanted.some((name) => names.includes(name)) ? '' : didYouMean(wanted[0]!, names);
+  const absence = stopAt.after === undefined ? 'never occurred' : `never followed "${stopAt.after}"`;
+  return [`the run did not stop early: ${mark} ${absence} (marks in this run: ${names.join(', ') || 'none'})${hint}`];
 }
 
 function byzantineNotes({ scenario, result: { byzantine } }: ScenarioRun): string[] {

@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import type { FaultField, FieldType } from '../../engine/faults/fault-kind.js';
 import { FAULT_KIND_NAMES, kindOf } from '../../engine/faults/fault.js';
-import type { Action, LinkRule, PartitionShape } from '../../engine/index.js';
+import type { Action, Fault, LinkRule, PartitionShape } from '../../engine/index.js';
+import { compileDistribution, DistributionError, type Distribution } from '../../engine/random/distribution.js';
 import { ANY_SYSTEM_CALL, SYSTEM_CALLS } from '../../engine/programs/system-calls.js';
 import {
   count,
@@ -69,6 +70,17 @@ const timing = {
   rolling: duration.optional().describe('Affects one node of the target at a time, with this pause between them'),
 };
 
+const randomDuration = z
+  .union([duration, distribution], 'expected a duration such as 150ms, or a distribution such as { uniform: [1s, 2s] }')
+  .meta({ id: 'randomDuration', description: 'A duration, or a distribution from which each run draws one' });
+
+/** The fields of a scenario's own fault that may be distributions. */
+const randomTiming = {
+  at: randomDuration.optional(),
+  after: randomDuration.optional(),
+  for: randomDuration.optional(),
+};
+
 const target = selector.describe('The nodes that the fault applies to');
 
 const rule = z.strictObject(linkRule);
@@ -126,8 +138,41 @@ function actions<Common extends z.ZodRawShape>(common: Common): [ActionSchema<Co
   }) as never;
 }
 
-/** The schema of one fault in a scenario. */
+/** The schema of one fault of a plan, whose times are fixed. */
 export const fault = z.discriminatedUnion('do', actions(timing));
+
+/** A fault of a scenario, after parsing. */
+export type ScenarioFault = Fault & {
+  /**
+   * The distributions from which each run draws these fields. Until then, a field holds its 99.9th percentile, so that
+   * a search plans for a late fault.
+   *
+   * @internal
+   */
+  readonly distributions?: Readonly<Partial<Record<keyof typeof randomTiming, Distribution>>>;
+};
+
+/** The quantile that stands for a distribution until a run draws from it. */
+const LATE = 0.999;
+
+/** The schema of one fault in a scenario. */
+export const scenarioFault = z
+  .discriminatedUnion('do', actions({ ...timing, ...randomTiming }))
+  .transform((written, context): ScenarioFault => {
+    let parsed = written as ScenarioFault;
+    for (const field of Object.keys(randomTiming) as (keyof typeof randomTiming)[]) {
+      const given = written[field];
+      if (typeof given !== 'object') continue;
+      try {
+        const distributions = { ...parsed.distributions, [field]: given };
+        parsed = { ...parsed, [field]: compileDistribution(given).sample(LATE), distributions };
+      } catch (error) {
+        if (!(error instanceof DistributionError)) throw error;
+        context.addIssue({ code: 'custom', path: [field], message: error.message, input: undefined });
+      }
+    }
+    return parsed;
+  });
 
 /**
  * The fields that say when an intervention is applied: directly after an event, or after all events up to a given time.

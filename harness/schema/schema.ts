@@ -4,7 +4,6 @@ import type {
   ClientsConfig,
   ClockConfig,
   DiskConfig,
-  Fault,
   Micros,
   NetworkConfig,
   ScriptedOperation,
@@ -12,7 +11,7 @@ import type {
 import { historyCheckSchema } from '../history/history-checks.js';
 import { clients, finalReads, scripted } from './clients-schema.js';
 import { exemption } from './exemption-schema.js';
-import { fault } from './fault-schema.js';
+import { fault, scenarioFault, type ScenarioFault } from './fault-schema.js';
 import { cpu, recovery } from './load-schema.js';
 import { membership } from './membership-schema.js';
 import { network } from './network-schema.js';
@@ -84,6 +83,13 @@ const budget = z.strictObject({
   eventsPerInstant: count.optional(),
   queue: count.optional(),
   wallMs: z.number().positive().optional(),
+});
+
+const stopAt = z.strictObject({
+  mark: z.union([name, z.array(name).min(1)]).describe('The name of the mark, or a list of alternatives'),
+  after: name
+    .optional()
+    .describe('Ignores the mark before this event: crash, fault (any fault begins) or another mark'),
 });
 
 const part = z.strictObject({
@@ -179,13 +185,14 @@ export const scenarioSchema = z.strictObject({
     .array(scripted)
     .optional()
     .describe('Client operations at fixed times, in addition to or instead of the generated ones'),
-  faults: z.array(fault).optional().describe('The faults to inject'),
+  faults: z.array(scenarioFault).optional().describe('The faults to inject'),
   survivable: z.boolean().optional().describe('Skips any fault that would leave no healthy, connected majority'),
   continueAfterViolation: z
     .boolean()
     .optional()
     .describe('Lets the run continue after an invariant is violated, to show what follows. Default: false'),
   until: duration.describe('The length of the run in virtual time'),
+  stopAt: stopAt.optional().describe('Ends the run before `until`, as soon as a node has recorded a mark'),
   budget: budget.optional().describe('Resource limits. A run that exceeds one stops and is undecided'),
   check: historyCheckSchema
     .optional()
@@ -252,12 +259,12 @@ export const planSchema = scenarioSchema
     disk: true,
     clients: true,
     script: true,
-    faults: true,
     survivable: true,
     until: true,
     finalReads: true,
   })
   .extend({
+    faults: z.array(fault).optional().describe('The faults to inject'),
     nodes: scenarioSchema.shape.nodes.optional(),
     parts: z
       .record(name, part.pick({ nodes: true, copies: true }))
@@ -290,7 +297,7 @@ export interface ScenarioData extends Omit<
   readonly disk?: DiskConfig;
   readonly clients?: ClientsConfig;
   readonly script?: readonly ScriptedOperation[];
-  readonly faults?: readonly Fault[];
+  readonly faults?: readonly ScenarioFault[];
   readonly budget?: Budget;
 }
 

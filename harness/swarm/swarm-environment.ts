@@ -2,6 +2,7 @@ import type { OptionsToTry, Plain } from '../../engine/index.js';
 import { areCounted } from '../../engine/layout/node-names.js';
 import { protocolOfNode } from '../../engine/layout/parts-of.js';
 import type { Added } from '../check/added.js';
+import { withDrawnTimes } from './drawn-times.js';
 import { resizedSystem } from './resized-system.js';
 import type { SeededDraws } from './seeded-draws.js';
 import { nodeOptionProblems, optionProblems } from '../schema/option-problems.js';
@@ -83,11 +84,13 @@ export function variedOptions({
 
 /**
  * Returns the scenario with a seed's node count, sizes of parts, options, clients, clocks, length and `survivable` applied.
+ * With the seed itself, its faults also get their times.
  *
  * @throws ScenarioError if an option or a size is unknown or invalid.
  */
-export function withEnvironment(scenario: Scenario, environment: Environment): Scenario {
-  const varied = withSharedSettings(scenario, environment);
+export function withEnvironment(scenario: Scenario, environment: Environment & { readonly seed?: string }): Scenario {
+  const { seed } = environment;
+  const varied = withSharedSettings(seed === undefined ? scenario : withDrawnTimes(scenario, seed), environment);
   return environment.nodeOptions === undefined ? varied : withNodeOptions(varied, environment.nodeOptions);
 }
 

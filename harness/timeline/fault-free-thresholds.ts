@@ -84,7 +84,7 @@ function faultFreeHistory(scenario: Scenario, options: Options): ClientEvent[] {
   const history: ClientEvent[] = [];
   let requests = 0;
   let isReady = false;
-  const { finalPhase: _, ...config } = simulationConfig(scenario, { ...options, executionMode: 'direct' });
+  const { finalPhase: _, stopAt: __, ...config } = simulationConfig(scenario, { ...options, executionMode: 'direct' });
   new Simulation({
     ...config,
     faults: faults.flatMap((fault) => hardwareOf(fault, scenario) ?? []),

@@ -2,6 +2,7 @@ import { kindOf, repeatsUntilEnd } from '../../engine/faults/fault.js';
 import { UsageError, type Fault, type Micros, type Violation } from '../../engine/index.js';
 import type { Scenario } from '../schema/scenario.js';
 import { withSettings, type Settings } from '../schema/settings.js';
+import { withDrawnTimes } from '../swarm/drawn-times.js';
 import { PilotRun, type SkipLimits, type SkipOptions } from './pilot-run.js';
 import { changesOf, startOf } from './plan-changes.js';
 import { TimeScale } from './time-scale.js';
@@ -29,7 +30,8 @@ export interface ShortenedScenario {
  *
  * @throws UsageError if the load is not constant, or a fault has no fixed time
  */
-export function skipSteady(scenario: Scenario, options: SkipOptions): ShortenedScenario {
+export function skipSteady(written: Scenario, options: SkipOptions): ShortenedScenario {
+  const scenario = withDrawnTimes(written, options.seed);
   const problem = whyNotSteady(scenario);
   if (problem !== null)
     throw new UsageError('skip-steady', `the steady periods of ${scenario.name} cannot be skipped: ${problem}`);
@@ -63,7 +65,8 @@ export function skipSteady(scenario: Scenario, options: SkipOptions): ShortenedS
   };
 }
 
-function whyNotSteady({ clients, faults = [], history }: Scenario): string | null {
+function whyNotSteady({ clients, faults = [], history, stopAt }: Scenario): string | null {
+  if (stopAt !== undefined) return 'it stops at a mark';
   if (clients === undefined || clients.count === 0 || !hasWorkload(clients))
     return 'it has no clients that generate operations';
   if (clients.load !== undefined) return 'clients.load changes the load over time';

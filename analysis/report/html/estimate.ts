@@ -1,12 +1,20 @@
 import type { StudyMetric } from '../json/study-report.js';
-import { shownUnit } from './plots/value-axis.js';
+import { shownUnit, type ShownUnit } from './plots/value-axis.js';
 
 /** A mean over seeds, with its 95% confidence interval. The interval is not symmetric around the mean. */
 export interface Estimate {
   readonly mean: number;
   readonly low: number;
-  /** Infinity if the mean comes from a single run and the metric has no upper bound. */
+  /** Infinity if the runs give no upper end, as when there is only one. */
   readonly high: number;
+  /** Present if `mean` is only a bound, because some runs never reached a mark. */
+  readonly bound?: 'lower' | 'upper';
+}
+
+/** A variant's value minus that of its baseline. */
+export interface Difference extends Estimate {
+  /** The number of seeds that were paired, or 0 if the two estimates count as independent. */
+  readonly pairs: number;
 }
 
 /** A study's estimates for one configuration. */
@@ -24,6 +32,12 @@ export interface Estimates {
   readonly replicas?: number;
   readonly estimates: Readonly<Record<string, Estimate | null>>;
   readonly measuredRuns: Readonly<Record<string, number>>;
+  readonly timeUntil?: Readonly<Record<string, { readonly runsWithoutMark: number }>>;
+  /** The differences from the first variant, by metric name. Absent in that variant itself. */
+  readonly difference?: {
+    readonly from: { readonly scenario: string; readonly settings: Readonly<Record<string, string>> };
+    readonly estimates: Readonly<Record<string, Difference>>;
+  };
 }
 
 /**
@@ -46,39 +60,74 @@ const FAR_END = 10_000;
 /** The numbers of decimals that may be added to tell the ends of an interval apart. */
 const ADDED_DECIMALS = [0, 1, 2, 3];
 
+/** The range within which the times of a column are easy to read in one unit. */
+const READABLE = { least: 0.1, most: 100_000 } as const;
+
+/** A metric as a column of a table. */
+export interface Column extends StudyMetric {
+  /** The unit of all cells. Without it, each time has its own. */
+  readonly shown?: ShownUnit | undefined;
+}
+
+export function columnOf(metric: StudyMetric, rows: readonly Estimates[]): Column {
+  const means = rows.flatMap(({ estimates }) => estimates[metric.name]?.mean ?? []);
+  return { ...metric, shown: columnUnit(metric, means) };
+}
+
+/** Returns one unit for a column of times, unless they are as far apart as 20 ms and 6 h. */
+export function columnUnit({ unit }: StudyMetric, values: readonly number[]): ShownUnit | undefined {
+  const times = values.filter((value) => value > 0 && Number.isFinite(value));
+  if (unit !== 'ms' || times.length === 0) return undefined;
+  const least = times.reduce((a, b) => Math.min(a, b));
+  const most = times.reduce((a, b) => Math.max(a, b));
+  // `shownUnit` takes the largest unit that fits three times.
+  const shown = shownUnit(unit, [Math.min(most, (3 * least) / READABLE.least)]);
+  return most / shown.size < READABLE.most ? shown : undefined;
+}
+
 /**
  * Formats a table cell as lines: the mean, its interval, and the number of values unless every run or placement has one.
  *
  * @param separatesEnds true to add decimals to an interval whose ends would be rounded to the same number
  */
-export function estimateLines(
-  row: Estimates,
-  { name, unit = '', table }: StudyMetric,
-  separatesEnds = false,
-): string[] {
+export function estimateLines(row: Estimates, column: Column, separatesEnds = false): string[] {
+  const { name, unit = '', table } = column;
   const bounds = name === 'uptime' ? uptimeBounds(row) : null;
   if (bounds !== null) return [`≥ ${numberText(bounds.least)}`, `≤ ${numberText(bounds.most)}`];
   const estimate = row.estimates[name] ?? null;
   if (estimate === null) return ['–'];
-  const { mean, low, high } = estimate;
+  const { mean, low, high, bound } = estimate;
   if (mean === Infinity) return [`≥ ${durationInOwnUnit(low)}`, 'no loss'];
   const count = row.measuredRuns[name]!;
-  const shown = shownUnit(unit, [mean]);
-  const decimals = decimalsFor(mean / shown.size, unit);
-  const needed = separatesEnds ? separatingDecimals(low / shown.size, high / shown.size, decimals) : decimals;
-  const text = (value: number): string => (value / shown.size).toFixed(needed ?? decimals);
-  const suffix = unit === 'ms' ? ` ${shown.name}` : '';
+  const { value, interval } = estimateTexts(estimate, unit, column.shown ?? shownUnit(unit, [mean]), separatesEnds);
   const isCounted = table === 'count';
   const all = isCounted ? (row.placements ?? 0) : row.runs;
   const isCertain = isCounted && countsEveryPlacement(row);
-  if (isCertain && low === high) return [text(mean) + suffix];
-  const near = needed === undefined ? 'no variation' : `${text(low)} to ${text(high)}`;
-  const interval = isFar(high, unit, shown.size) ? `${durationInOwnUnit(low)} to ${durationInOwnUnit(high)}` : near;
-  return [
-    text(mean) + suffix,
-    count < 2 && !isCertain ? 'no interval' : interval,
-    ...fewerValuesLines(count, all, isCounted),
-  ];
+  if (isCertain && low === high) return [value];
+  const fewer = fewerValuesLines(count, all, isCounted);
+  if (bound !== undefined) return [`≥ ${value}`, ...unfinishedLines(row, name), ...fewer];
+  return [value, count < 2 && !isCertain ? 'no interval' : interval, ...fewer];
+}
+
+function estimateTexts(
+  { mean, low, high }: Estimate,
+  unit: string,
+  shown: ShownUnit,
+  separatesEnds: boolean,
+): { readonly value: string; readonly interval: string } {
+  const decimals = decimalsFor(mean / shown.size, unit);
+  const needed = separatesEnds ? separatingDecimals(low / shown.size, high / shown.size, decimals) : decimals;
+  const text = (number: number): string => (number / shown.size).toFixed(needed ?? decimals);
+  const value = text(mean) + (unit === 'ms' ? ` ${shown.name}` : '');
+  if (high === Infinity) return { value, interval: low === 0 ? 'no interval' : `${text(low)} or more` };
+  if (isFar(high, unit, shown.size))
+    return { value, interval: `${durationInOwnUnit(low)} to ${durationInOwnUnit(high)}` };
+  return { value, interval: needed === undefined ? 'no variation' : `${text(low)} to ${text(high)}` };
+}
+
+function unfinishedLines({ timeUntil }: Estimates, name: string): string[] {
+  const runs = timeUntil?.[name]?.runsWithoutMark;
+  return runs === undefined ? [] : [`${runs} unfinished`];
 }
 
 function fewerValuesLines(count: number, all: number, isCounted: boolean): string[] {
@@ -90,7 +139,7 @@ function countsEveryPlacement({ placements, isExact = false }: Estimates): boole
 }
 
 function isFar(high: number, unit: string, unitSize: number): boolean {
-  return unit === 'ms' && Number.isFinite(high) && high >= FAR_END * unitSize;
+  return unit === 'ms' && high >= FAR_END * unitSize;
 }
 
 /** Returns undefined if the ends are equal, or so close that they count as equal. */
@@ -110,7 +159,7 @@ export function numberText(value: number, typical = value, unit = '%'): string {
   return value.toFixed(decimalsFor(typical, unit));
 }
 
-function decimalsFor(typical: number, unit: string): number {
+export function decimalsFor(typical: number, unit: string): number {
   const zerosIn = (small: number): number => (small > 0 && small < 1 ? Math.min(7, -Math.floor(Math.log10(small))) : 0);
   const nines = unit === '%' ? zerosIn(100 - typical) : 0;
   return typical < 10 ? Math.max(2, 1 + zerosIn(typical)) : 1 + nines;

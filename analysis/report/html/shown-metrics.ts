@@ -15,6 +15,18 @@ const DETAILS_OF_TRACE: readonly string[] = [
   'counted time to loss',
 ];
 
+/** The metrics of every scenario. Any other one without a table is in the study's `timeUntil` or `metrics`. */
+export const OF_REQUESTS: readonly string[] = [
+  'availability',
+  'throughput',
+  'p50',
+  'p99',
+  'silence',
+  'messages per operation',
+  'network messages per operation',
+  'unanswered',
+];
+
 /** The values of the metrics of service when nothing goes wrong. */
 const FLAWLESS: ReadonlyMap<string, number> = new Map([
   ['availability', 100],
@@ -41,6 +53,12 @@ export function hasNoOutage(rows: readonly Estimates[]): boolean {
   return isFlawless(rows, 'uptime') && !hasLostQuorum;
 }
 
+/** True if runs were measured, and no client sent a request in any of them. */
+export function hasNoRequests(rows: readonly Estimates[]): boolean {
+  const isIdle = ({ estimates }: Estimates): boolean => !estimates['availability'] && !estimates['unanswered'];
+  return rows.some(({ estimates }) => estimates['throughput']?.mean === 0) && rows.every(isIdle);
+}
+
 /** Returns the metrics that tables and figures show: one for each question, if the results say something about it. */
 export function shownMetrics(
   metrics: readonly StudyMetric[],
@@ -48,7 +66,8 @@ export function shownMetrics(
 ): StudyMetric[] {
   const hasTrace = metrics.some(({ table }) => table === 'count');
   const isAlwaysUp = hasNoOutage(rows);
-  return metrics.filter(({ name, unit, table, slice }) => {
+  const applicable = hasNoRequests(rows) ? metrics.filter(({ name }) => !OF_REQUESTS.includes(name)) : metrics;
+  return applicable.filter(({ name, unit, table, slice }) => {
     if (name === 'availability') return !isFlawless(rows, name);
     // A few requests are in flight whenever a run ends.
     if (name === 'unanswered' && unit === '%') return rows.some(({ hasOverdue }) => hasOverdue === true);

@@ -2,9 +2,18 @@ import { TRUSTED_VALUES_MIN, unseenFraction } from '../../../harness/statistics.
 import type { StudyMetric } from '../json/study-report.js';
 import { counted, grouped } from '../text/layout.js';
 import { configurationText, varyingSettings } from './configuration-text.js';
-import { estimateLines, numberText, uptimeBounds, type Estimates } from './estimate.js';
+import { comparedRows, DIFFERENCE_LEGEND, differenceCells, differenceIn, differenceTitle } from './difference-table.js';
+import {
+  columnOf,
+  columnUnit,
+  estimateLines,
+  numberText,
+  uptimeBounds,
+  type Column,
+  type Estimates,
+} from './estimate.js';
 import { outcomeLines } from './failure-groups.js';
-import { hasNoOutage, isFlawless, shownMetrics, unansweredMax } from './shown-metrics.js';
+import { hasNoOutage, hasNoRequests, isFlawless, shownMetrics, unansweredMax } from './shown-metrics.js';
 import { atHighestLoad } from './study-figures/sweeps.js';
 
 /** A study's results for one configuration. */
@@ -18,7 +27,7 @@ export interface StudyRow extends Estimates {
 
 /** The lines of a table cell. */
 type Cell = readonly string[];
-export type CellFormat = (row: StudyRow, metric: StudyMetric) => Cell;
+export type CellFormat = (row: StudyRow, column: Column) => Cell;
 
 /** A table of a study's results, for the terminal or the page. */
 export interface StudyTable {
@@ -97,17 +106,35 @@ export function studyTables(
     inChunks(byTable.get(table) ?? []).map((chunk) => tableOf(title, chunk, rows, cellOf));
   const placements = [...new Set(rows.flatMap((row) => row.placements ?? []))].map(grouped).join(' or ');
   const isSample = rows.some((row) => (row.placements ?? 1) > 1);
+  const title = hasNoRequests(rows) ? 'Runs' : 'Requests';
+  const ofRuns = tablesOf(title, undefined);
   return [
     ...tablesOf(isSample ? `Time in service, over ${placements} placements` : 'Time in service', 'service'),
     ...tablesOf('Durability', 'durability'),
     ...(isSample ? tablesOf('Placements', 'count') : []),
-    ...tablesOf('Requests', undefined).map((table) => ({
+    ...(ofRuns.length > 0 ? ofRuns : [tableOf(title, [], rows, cellOf)]).map((table) => ({
       ...table,
       columns: [...table.columns, 'violations'],
       rows: table.rows.map(({ label, cells }, i) => ({ label, cells: [...cells, outcomeLines(rows[i]!)] })),
     })),
+    ...differenceTables(whole, rows),
     ...sliceTables(metrics, rows, cellOf),
   ];
+}
+
+function differenceTables(metrics: readonly StudyMetric[], all: readonly StudyRow[]): StudyTable[] {
+  const compared = metrics.filter((metric) => all.some((row) => differenceIn(row, metric) !== undefined));
+  return inChunks(compared).map((chunk) => {
+    const rows = comparedRows(all, chunk);
+    const formats = chunk.map((metric) => differenceCells(metric, rows));
+    const points = chunk.some(({ unit }) => unit === '%') ? ' Percentages differ by percentage points.' : '';
+    return {
+      title: differenceTitle(rows, chunk),
+      columns: chunk.map(({ name }) => headingOf(name)),
+      rows: rows.map((row) => ({ label: labelOf(row), cells: formats.map((format) => format(row)) })),
+      legend: DIFFERENCE_LEGEND + points,
+    };
+  });
 }
 
 /** States the results for which the tables have no columns, because they are the same everywhere. */
@@ -164,15 +191,19 @@ function tableOf(
   cellOf: CellFormat,
 ): StudyTable {
   const isCounted = metrics.every(({ table }) => table === 'count');
+  const columns = metrics.map((metric) => columnOf(metric, rows));
+  // The cells of a duration have their own units.
+  const legends = metrics.map(
+    ({ name, says, unit }) => `${headingOf(name)}: ${unit === 'ms' ? says.replace(', in ms', '') : says}`,
+  );
   return {
     title,
     columns: metrics.map(({ name }) => headingOf(name)),
     rows: rows.map((row) => ({
       label: [...labelOf(row), ...(isCounted ? [] : unmeasuredLines(row))],
-      cells: metrics.map((metric) => cellOf(row, metric)),
+      cells: columns.map((column) => cellOf(row, column)),
     })),
-    // The cells of a duration have their own units.
-    legend: `${metrics.map(({ name, says, unit }) => `${headingOf(name)}: ${unit === 'ms' ? says.replace(', in ms', '') : says}`).join('; ')}.`,
+    legend: legends.length === 0 ? '' : `${legends.join('; ')}.`,
   };
 }
 
@@ -226,6 +257,12 @@ export function sliceTables(
     const shown = rows.filter(saysMore);
     if (shown.length === 0) return [];
     const slices = [...Map.groupBy(own, ({ label }) => label)];
+    const columnFor = (metric: SliceMetric): Column => {
+      const alike = own.filter((other) => other.metric === metric.metric);
+      const means = shown.flatMap(({ estimates }) => alike.flatMap(({ name }) => estimates[name]?.mean ?? []));
+      return { ...metric, shown: columnUnit(metric, means) };
+    };
+    const columnsBy = new Map(own.map((metric) => [metric, columnFor(metric)]));
     const all = shown.flatMap((row) =>
       slices
         .filter(([, columns]) => columns.some(({ name }) => row.estimates[name]))
@@ -233,7 +270,9 @@ export function sliceTables(
           label: i === 0 ? [...labelOf(row), ...unmeasuredLines(row)] : [''],
           cells: [
             [label],
-            ...columns.map((metric) => (leaderSites(row, metric) > 1 ? ['by leader'] : cellOf(row, metric))),
+            ...columns.map((metric) =>
+              leaderSites(row, metric) > 1 ? ['by leader'] : cellOf(row, columnsBy.get(metric)!),
+            ),
           ],
         })),
     );

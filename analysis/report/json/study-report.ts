@@ -1,11 +1,34 @@
 import { z } from 'zod';
 import { count, listOf, objects, strings, verdict } from './fields.js';
 
-const estimate = z
-  .object({ mean: z.number().nullable(), low: z.number().nullable(), high: z.number().nullable() })
+const interval = z.object({
+  mean: z.number().nullable(),
+  low: z.number().nullable(),
+  high: z.number().nullable(),
+  bound: z
+    .enum(['lower', 'upper'])
+    .optional()
+    .describe('Present if `mean` is only such a bound, because some runs never reached the mark of a `timeUntil`'),
+});
+
+const difference = z.object({
+  from: z
+    .object({ scenario: z.string(), settings: z.record(z.string(), z.string()) })
+    .describe('The configuration whose values are subtracted'),
+  estimates: z
+    .record(
+      z.string(),
+      interval.extend({
+        pairs: count.describe('The number of seeds that were paired; 0 if the two estimates count as independent'),
+      }),
+    )
+    .describe('The differences with their 95% confidence intervals, by metric name. An unknown one is absent'),
+});
+
+const estimate = interval
   .nullable()
   .describe(
-    'A mean over seeds or placements, with its 95% confidence interval. Null if nothing was measured. An end of the interval is null if it is unbounded, which happens if only one run has a value. The mean is null only for a mean time to data loss without any loss, which has just a lower bound',
+    'A mean over seeds or placements, or a percentile of a `timeUntil`, with its 95% confidence interval. Null if nothing was measured. An end of the interval is null if it is unbounded, which happens for a bound, and if too few runs have a value. The mean is null only for a mean time to data loss without any loss, which has just a lower bound',
   );
 
 const timingCounts = z.object({
@@ -98,8 +121,9 @@ const scenario = z.object({
   undecided: count,
   failed: count.describe('The number of runs that ended without measurements. They are not counted in `runs`'),
   estimates: z.record(z.string(), estimate).describe('Estimates by metric name'),
-  measuredRuns: z.record(z.string(), count).describe('The number of runs that have a value, by metric name'),
+  measuredRuns: z.record(z.string(), count).describe('The number of runs that have a value or a bound, by metric name'),
   timeUntil: z.record(z.string(), timingCounts).describe('Counts for each entry in the study’s `timeUntil`'),
+  difference: difference.optional().describe('The differences from the first variant; absent in that variant itself'),
 });
 
 const experiment = z.object({
@@ -173,6 +197,10 @@ const metric = z.object({
     .describe(
       'Present if the metric covers one kind of request, one group or one site, or one site for one site of the leader',
     ),
+  percentile: z
+    .object({ metric: z.string(), fraction: z.number() })
+    .optional()
+    .describe('Present if the metric is a percentile of an entry in `timeUntil`'),
 });
 
 /** The output of `study --json`. */

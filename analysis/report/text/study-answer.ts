@@ -1,20 +1,12 @@
 import type { StudyMetric } from '../json/study-report.js';
 import { configurationText } from '../html/configuration-text.js';
 import { estimateLines, uptimeBounds, type Estimate } from '../html/estimate.js';
-import { shownMetrics } from '../html/shown-metrics.js';
+import { OF_REQUESTS, shownMetrics } from '../html/shown-metrics.js';
 import { replicasSuffix, type StudyRow } from '../html/study-tables.js';
+import { differenceClause, hasClearDifference } from './difference-answer.js';
 
-/** The metrics of every scenario. Any other one without a table is in the study's `timeUntil` or `metrics`. */
-const OF_REQUESTS: readonly string[] = [
-  'availability',
-  'throughput',
-  'p50',
-  'p99',
-  'silence',
-  'messages per operation',
-  'network messages per operation',
-  'unanswered',
-];
+/** A higher percentile of a timer needs hundreds of seeds, so only the full report has it. */
+const ANSWER_PERCENTILE_MAX = 0.95;
 
 const OF_DURABILITY = ['mean time to data loss', 'data loss'];
 /** The metrics that answer each kind of study, with the most important one first. */
@@ -36,7 +28,10 @@ export function answerMetrics(metrics: readonly StudyMetric[], rows: readonly St
   const shown = shownMetrics(metrics, rows);
   const named = (names: readonly string[]): StudyMetric[] =>
     names.flatMap((name) => shown.find((metric) => metric.name === name) ?? []);
-  const own = shown.filter(({ name, table }) => table === undefined && !OF_REQUESTS.includes(name));
+  const own = shown.filter(
+    ({ name, table, percentile }) =>
+      table === undefined && !OF_REQUESTS.includes(name) && (percentile?.fraction ?? 0) <= ANSWER_PERCENTILE_MAX,
+  );
   const asked = new Set([...own, ...named(OF_DURABILITY)]);
   const hasSites = metrics.some(({ slice }) => slice?.by === 'site');
   const hasOutagesOfTrace = shown.some(({ name }) => name === 'added');
@@ -49,7 +44,8 @@ export function answerMetrics(metrics: readonly StudyMetric[], rows: readonly St
 
 /**
  * States the lowest and the highest value of the first metric that every measured configuration has, as in
- * `downtime from 21.0 min (raft nodes=5) to 158.2 min (raft nodes=3)`. A mere bound cannot be ranked, and is no value.
+ * `downtime from 21.0 min (raft nodes=5) to 158.2 min (raft nodes=3)`. A bound of an uptime or of a mean time to
+ * data loss cannot be ranked, and is no value.
  */
 export function answerText(metrics: readonly StudyMetric[], rows: readonly StudyRow[]): string | undefined {
   const measured = rows.filter(({ runs }) => runs > 0);
@@ -70,10 +66,10 @@ export function answerText(metrics: readonly StudyMetric[], rows: readonly Study
   const nameOf = (row: StudyRow): string => configurationText(row) + replicasSuffix(row);
   if (rows.length === 1) return `${metric.name} ${valueOf(lowest)}`;
   if (lowest === highest) return `${metric.name} ${valueOf(lowest)} (${nameOf(lowest)})`;
-  if (valueOf(lowest) === valueOf(highest)) return `${metric.name} ${valueOf(lowest)} in each measured configuration`;
-  const overlap = estimateOf(lowest).high >= estimateOf(highest).low ? ', but the intervals overlap' : '';
+  if (valueOf(lowest) === valueOf(highest) && !hasClearDifference(metric, measured))
+    return `${metric.name} ${valueOf(lowest)} in each measured configuration`;
   const end = (row: StudyRow): string => `${valueOf(row)} (${nameOf(row)})`;
-  return `${metric.name} from ${end(lowest)} to ${end(highest)}${overlap}`;
+  return `${metric.name} from ${end(lowest)} to ${end(highest)}${differenceClause(metric, lowest, highest, measured)}`;
 }
 
 /** Returns the unit of a metric whose cells have none. */

@@ -3,7 +3,8 @@ import { columnsOf } from '../../../base/terminal-width.js';
 import { sumOf } from '../../../harness/statistics.js';
 import type { StudyResult } from '../../tasks/study/run-study.js';
 import { configurationText } from '../../../analysis/report/html/configuration-text.js';
-import { estimateLines } from '../../../analysis/report/html/estimate.js';
+import { comparedRows, differenceCells, differenceTitle } from '../../../analysis/report/html/difference-table.js';
+import { columnOf, estimateLines, type Column } from '../../../analysis/report/html/estimate.js';
 import { failureGroups, outcomeLines } from '../../../analysis/report/html/failure-groups.js';
 import type { FigureTable } from '../../../analysis/report/html/figure-table.js';
 import { atHighestLoad } from '../../../analysis/report/html/study-figures/sweeps.js';
@@ -135,7 +136,8 @@ function answerColumns(metrics: readonly StudyMetric[], rows: readonly StudyRow[
   return columns;
 }
 
-function answerCells(columns: readonly StudyMetric[], rows: readonly StudyRow[]): string[][] {
+function answerCells(metrics: readonly StudyMetric[], rows: readonly StudyRow[]): string[][] {
+  const columns = metrics.map((metric) => columnOf(metric, rows));
   const hasOutcomes = rows.some(({ violations, undecided, failed }) => violations + undecided + failed > 0);
   const headings = columns.map((metric) => headingOf(metric.name) + unitSuffix(metric));
   return [
@@ -148,8 +150,11 @@ function answerCells(columns: readonly StudyMetric[], rows: readonly StudyRow[])
   ];
 }
 
-function oneLineCell(row: StudyRow, metric: StudyMetric): string {
-  const [value = '', ...details] = estimateLines(row, metric, true);
+function oneLineCell(row: StudyRow, column: Column): string {
+  return inOneLine(estimateLines(row, column, true));
+}
+
+function inOneLine([value = '', ...details]: readonly string[]): string {
   return details.length === 0 ? value : `${value} (${details.join(', ')})`;
 }
 
@@ -166,10 +171,29 @@ function answerTables(
     ['', ...table.columns],
     ...table.rows.map(({ label, cells }) => [label, ...cells].map((lines) => lines.join(''))),
   ]);
-  return [answerCells(columns, rows), ...bySite].map((cells) => {
-    const isLeft = cells[0]!.map(() => true);
-    return fittedTable(cells, isLeft, terminal);
-  });
+  const own = answerCells(columns, rows);
+  return [
+    own[0]!.length > 1 ? leftAligned(own, terminal) : [],
+    differenceLines(columns, rows, terminal),
+    ...bySite.map((cells) => leftAligned(cells, terminal)),
+  ];
+}
+
+function differenceLines(columns: readonly StudyMetric[], all: readonly StudyRow[], terminal: Terminal): string[] {
+  const metrics = columns.filter((metric) => comparedRows(all, [metric]).length > 0);
+  const rows = comparedRows(all, metrics);
+  if (rows.length === 0) return [];
+  const formats = metrics.map((metric) => differenceCells(metric, rows));
+  const cells = [
+    ['', ...metrics.map((metric) => headingOf(metric.name) + unitSuffix(metric))],
+    ...rows.map((row) => [configurationText(row), ...formats.map((format) => inOneLine(format(row)))]),
+  ];
+  return [...paragraph(differenceTitle(rows, metrics), 2, terminal), ...leftAligned(cells, terminal)];
+}
+
+function leftAligned(cells: readonly (readonly string[])[], terminal: Terminal): string[] {
+  const isLeft = cells[0]!.map(() => true);
+  return fittedTable(cells, isLeft, terminal);
 }
 
 function allTables({ metrics, scenarios }: StudyResult, terminal: Terminal): string[][] {

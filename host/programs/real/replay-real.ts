@@ -16,6 +16,7 @@ import { RealRun, type RealOutcome } from './real-run.js';
 import { isReal, simulateReference, type SimulatedReference } from './simulated-reference.js';
 import { missedIn, neverApplied } from './unapplied.js';
 import { asBlockingWork } from '../../input/blocking-work.js';
+import { withDrawnTimes } from '../../../harness/swarm/drawn-times.js';
 
 /** Shrinking ends a run just after its violation, and real processes are a little later. */
 const EXTRA_TIME: Micros = 500 * US_PER_MS;
@@ -139,6 +140,7 @@ function forRealTime(
     ...(fault.at === 0 && { at: NEXT_INSTANT }),
     ...(fault.when?.delivered !== undefined && { after: Math.max(fault.after ?? 0, NEXT_INSTANT) }),
   });
+  const { faults = [] } = withDrawnTimes(scenario, options.seed);
   const trace = run.result.trace!;
   const timed = ({ afterEvent, ...rest }: Intervention): Intervention =>
     (afterEvent === undefined
@@ -148,7 +150,7 @@ function forRealTime(
           afterTime: afterEvent < 1 ? 0 : trace.event(Math.min(afterEvent, trace.length)).time,
         }) as Intervention;
   return {
-    scenario: { ...scenario, until: scenario.until + EXTRA_TIME, faults: (scenario.faults ?? []).map(delayed) },
+    scenario: { ...scenario, until: scenario.until + EXTRA_TIME, faults: faults.map(delayed) },
     options: {
       ...options,
       faults: (options.faults ?? []).map(delayed),

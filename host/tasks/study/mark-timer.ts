@@ -1,6 +1,7 @@
 import type { Micros, ObservedEvent } from '../../../engine/index.js';
 import { matches } from '../../../harness/check/properties/property-events.js';
 import type { EventPattern } from '../../../harness/schema/property-schema.js';
+import { quantile, sumOf } from '../../../harness/statistics.js';
 
 /** The definition of an entry in a study's `timeUntil`. */
 export interface TimerRule {
@@ -22,7 +23,13 @@ export interface Timing {
   /** The number of intervals that were still open at the end of the run. */
   readonly unfinished: number;
   readonly totalUs: Micros;
+  /** The lengths of the complete intervals in ascending order, or equally spaced quantiles if there are many. */
+  readonly lengthsUs: readonly Micros[];
+  /** The lengths that the open intervals had reached at the end of the run. */
+  readonly waitedUs: readonly Micros[];
 }
+
+const SAVED_LENGTHS_MAX = 200;
 
 /** The key under which a timing is saved. Renaming an entry in `timeUntil` keeps the saved runs valid. */
 export function timerKey(rule: TimerRule): string {
@@ -38,8 +45,7 @@ export class MarkTimer {
   /** The start times of the open intervals: by node with `sameNode`, and otherwise under the key null. */
   private readonly open = new Map<string | null, Micros>();
   private starts = 0;
-  private intervals = 0;
-  private totalUs = 0;
+  private readonly lengthsUs: Micros[] = [];
 
   constructor(readonly rule: TimerRule) {
     if (rule.after.length === 0) this.start(null, 0);
@@ -52,14 +58,23 @@ export class MarkTimer {
     // End an interval before starting one, so that a timer can measure from a mark to its next occurrence.
     if (since !== undefined && marks.some((pattern) => matches(pattern, event))) {
       this.open.delete(key);
-      this.intervals++;
-      this.totalUs += event.time - since;
+      this.lengthsUs.push(event.time - since);
     }
     if (after.some((pattern) => matches(pattern, event))) this.start(key, event.time);
   }
 
-  get timing(): Timing {
-    return { starts: this.starts, intervals: this.intervals, unfinished: this.open.size, totalUs: this.totalUs };
+  /** @param end the time at which the run ended */
+  timingAt(end: Micros): Timing {
+    const sorted = this.lengthsUs.toSorted((a, b) => a - b);
+    const saved = Math.min(sorted.length, SAVED_LENGTHS_MAX);
+    return {
+      starts: this.starts,
+      intervals: sorted.length,
+      unfinished: this.open.size,
+      totalUs: sumOf(sorted, (length) => length),
+      lengthsUs: Array.from({ length: saved }, (_, index) => quantile(sorted, (index + 0.5) / saved)),
+      waitedUs: Array.from(this.open.values(), (since) => end - since),
+    };
   }
 
   private start(key: string | null, time: Micros): void {

@@ -6,6 +6,7 @@ import { beforeFinalReads } from '../../../harness/description/final-reads.js';
 import { overlapOf } from '../../../harness/load/service-sample.js';
 import { plannedLoad, totalsOf } from '../../../harness/run/summary.js';
 import { sumOf } from '../../../harness/statistics.js';
+import { withDrawnTimes } from '../../../harness/swarm/drawn-times.js';
 import { faultFreeThresholds, type OutageThresholds } from '../../../harness/timeline/fault-free-thresholds.js';
 import { runLong } from '../../../harness/timeline/long-run.js';
 import { wipeTimes } from '../../../harness/timeline/lost-writes.js';
@@ -45,7 +46,8 @@ export interface MeasureOptions {
 }
 
 /** Runs one seed of one configuration of a study, and returns its measurements. */
-export function measureScenario(scenario: Scenario, options: MeasureOptions, host: HostServices): Measurements {
+export function measureScenario(written: Scenario, options: MeasureOptions, host: HostServices): Measurements {
+  const scenario = withDrawnTimes(written, options.seed);
   const measurements = measureOnce(scenario, options, host);
   const { cutShortAt, dataLostAt, verdict } = measurements;
   const mayHideLoss = verdict === 'violation' && cutShortAt !== undefined && dataLostAt === undefined;
@@ -120,12 +122,20 @@ function measureOnce(scenario: Scenario, options: MeasureOptions, host: HostServ
     ...(shortened && { skipLimits: decidedByCount(shortened.limits, context) }),
     ...definedFields(run.result, ['replacements']),
     ...blindSpots,
-    ...(timers.length > 0 && {
-      timings: Object.fromEntries(timers.map(({ rule, timing }) => [timerKey(rule), timing])),
-      marks: [...run.result.marks.keys()],
-    }),
+    ...(timers.length > 0 && timingsOf(timers, run, trueTime)),
   };
   return { ...measurements, ...durability.result(measurements, scale) };
+}
+
+function timingsOf(
+  timers: readonly MarkTimer[],
+  { scenario, result }: ScenarioRun,
+  trueTime: (time: Micros) => Micros,
+): Pick<Measurements, 'timings' | 'marks'> {
+  // The clock of a run without pending events stops before `until`, but no mark could have come in the rest.
+  const end = trueTime(Math.max(result.virtualTime, result.ending === 'finished' ? scenario.until : 0));
+  const timings = Object.fromEntries(timers.map((timer) => [timerKey(timer.rule), timer.timingAt(end)]));
+  return { timings, marks: [...result.marks.keys()] };
 }
 
 function thresholdsFor(scenario: Scenario, options: MeasureOptions, host: HostServices): OutageThresholds | undefined {
@@ -168,7 +178,7 @@ function blindSpotsOf(
   trueTime: (time: Micros) => Micros,
 ): Pick<Measurements, 'skippedTime' | 'cutShortAt' | 'isUnchecked'> {
   const end = result.virtualTime;
-  const isCutShort = result.ending !== 'finished' && end < scenario.until;
+  const isCutShort = result.ending !== 'finished' && result.ending !== 'reached-mark' && end < scenario.until;
   const checksHistory = scenario.check !== undefined || scenario.selfCheck !== undefined || boundaries.length > 0;
   const checksRules = (scenario.protocol.invariants ?? []).length > 0 || properties.length > 0;
   const isUnchecked = verdict === 'ok' && !checksHistory && !checksRules;

@@ -1,6 +1,6 @@
 import { definedFields } from '../../../base/maps.js';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
-import type { Estimate } from '../../../analysis/report/html/estimate.js';
+import type { Estimate, Estimates } from '../../../analysis/report/html/estimate.js';
 import { csvLine } from '../../../analysis/report/csv.js';
 import type { StudyMetric, TimingCounts } from '../../../analysis/report/json/study-report.js';
 import { unobservedTime } from './estimator/counted-estimates.js';
@@ -8,6 +8,7 @@ import { pooledPercentiles } from './estimator/distributions.js';
 import { durabilityEstimates, meanTimeToLossOf, MTTDL } from './estimator/durability-estimates.js';
 import { mapEstimate, proportionOf, weightedEstimate } from './estimator/intervals.js';
 import { weightsOf } from './estimator/strata.js';
+import { quantileEstimate } from './estimator/timer-estimates.js';
 import { uptimeEstimates, type EstimatesByName } from './estimator/uptime-estimates.js';
 import type { FailedRun } from './failed-runs.js';
 import { countMetricsOf, type CountMetric } from './fleet/count-metrics.js';
@@ -17,10 +18,18 @@ import { groupsOf, hasOverdue, meanPeriod, type Measured } from './measured.js';
 import { METRIC_NAMES, METRICS, type Metric } from './metrics.js';
 import { partMetricText } from './part-metrics.js';
 import type { Configuration, Study } from './plan.js';
-import { outageEffectOn } from './seeds/event-effects.js';
+import { eventEffectOn } from './seeds/event-effects.js';
 import { allowingForUnseen } from './seeds/few-values.js';
 import { serviceMetricsOf, type DerivedMetric } from './service-metrics.js';
-import { meanIntervalMs, timerText, timingCounts, timingOf } from './time-until.js';
+import {
+  meanIntervalMs,
+  percentilesOf,
+  timerText,
+  timingCounts,
+  timingOf,
+  waitedMs,
+  weightedTimings,
+} from './time-until.js';
 
 /** Returns the metrics of requests, followed by the study's timers, its metrics of parts and those of time in service. */
 export function runMetricsOf(study: Study, measured: readonly Measured[]): readonly DerivedMetric<Measured>[] {
@@ -31,7 +40,7 @@ export function runMetricsOf(study: Study, measured: readonly Measured[]): reado
       name: timer.name,
       says: timerText(timer),
       unit: 'ms',
-      of: (run: Measured) => meanIntervalMs(timingOf(run, timer)),
+      of: (run: Measured) => meanIntervalMs(timingOf(run, timer)) ?? waitedMs(timingOf(run, timer)),
     })),
     ...study.partMetrics.map(({ name }) => ({ name, says: partMetricText(name), of: saved(name) })),
     ...serviceMetricsOf(study, measured),
@@ -83,15 +92,20 @@ function configurationMetricsOf(study: Study, ofRuns: readonly StudyMetric[]): r
 /** Describes the metrics of the runs, followed by those of whole configurations. */
 export function metricsOf(study: Study, measured: readonly Measured[] = []): readonly StudyMetric[] {
   const ofRuns = runMetricsOf(study, measured);
-  return [...ofRuns, ...configurationMetricsOf(study, ofRuns)].map((metric) => ({
+  const percentiles = percentilesOf(study);
+  const withPercentiles = ofRuns.flatMap((metric): StudyMetric[] => [
+    metric,
+    ...percentiles.filter(({ timer }) => timer.name === metric.name),
+  ]);
+  return [...withPercentiles, ...configurationMetricsOf(study, ofRuns)].map((metric) => ({
     name: metric.name,
     says: metric.says,
-    ...definedFields(metric, ['unit', 'table', 'slice']),
+    ...definedFields(metric, ['unit', 'table', 'slice', 'percentile']),
   }));
 }
 
 /** The results of one scenario configuration, aggregated over all seeds. */
-export interface Summed extends Configuration {
+export interface Summed extends Configuration, Pick<Estimates, 'difference'> {
   readonly runs: number;
   /** The number of placements that were counted directly, if the study has a trace. */
   readonly placements?: number;
@@ -111,10 +125,11 @@ export interface Summed extends Configuration {
   readonly failed: number;
   /**
    * Estimates for the built-in metrics and for each entry in `timeUntil` and `metrics`; null if no run has a value. Without a
-   * loss, a mean time to data loss has only a `low` end, and the rest is Infinity.
+   * loss, a mean time to data loss has only a `low` end, and the rest is Infinity. Each entry in `timeUntil` also has percentiles,
+   * such as `new leader median`, and has the `bound` `lower` where runs that never reached the mark decide the result.
    */
   readonly estimates: Readonly<Record<Metric, Estimate | null> & Record<string, Estimate | null>>;
-  /** The number of runs that have a value, by metric name. */
+  /** The number of runs that have a value or a bound, by metric name. */
   readonly measuredRuns: Readonly<Record<string, number>>;
   readonly timeUntil: Readonly<Record<string, TimingCounts>>;
 }
@@ -138,14 +153,21 @@ export function sumUp(
     const until = group[0]?.load?.until;
     const plain = metrics.map((metric) => sampleOf(metric, weights, until));
     const ofRuns = replay === undefined ? widened(study, metrics, plain, until) : plain;
+    const timeUntil = new Map(timers.map((timer) => [timer.name, timingCounts(group, timer)]));
     const samples = [
       ...metrics.map((metric, i) => {
         const sample = ofRuns[i]!;
         // A timer may have the name of a metric of service.
-        const isTimer = timers.some(({ name }) => name === metric.name);
-        const estimate = isTimer ? undefined : combined[metric.name];
+        const counts = timeUntil.get(metric.name);
+        if (counts !== undefined) return counts.runsWithoutMark > 0 ? asLowerBound(sample) : sample;
+        const estimate = combined[metric.name];
         return estimate === undefined ? sample : { ...sample, estimate, count: estimate === null ? 0 : group.length };
       }),
+      ...percentilesOf(study).map(({ name, timer, percentile }) => ({
+        name,
+        count: group.length - timeUntil.get(timer.name)!.runsWithoutStart,
+        estimate: quantileEstimate(weightedTimings(weights, timer), percentile.fraction),
+      })),
       ...configurationMetricsOf(study, metrics).map((metric) => configurationSample(metric, replay, group, combined)),
     ];
     const estimates = samples.map(({ name, estimate }) => [name, estimate]);
@@ -160,7 +182,7 @@ export function sumUp(
       failed: failures.get(configuration) ?? 0,
       estimates: Object.fromEntries(estimates) as Summed['estimates'],
       measuredRuns: Object.fromEntries(samples.map(({ name, count }) => [name, count])),
-      timeUntil: Object.fromEntries(timers.map((timer) => [timer.name, timingCounts(group, timer)])),
+      timeUntil: Object.fromEntries(timeUntil),
     };
   });
 }
@@ -187,8 +209,12 @@ interface Sample {
   readonly estimate: Estimate | null;
 }
 
+function asLowerBound(sample: Sample): Sample {
+  return { ...sample, estimate: sample.estimate && { ...sample.estimate, high: Infinity, bound: 'lower' } };
+}
+
 /** Returns the estimates that are not means over the runs. */
-function combinedEstimates(replay: Replay | undefined, runs: readonly Measured[]): EstimatesByName {
+export function combinedEstimates(replay: Replay | undefined, runs: readonly Measured[]): EstimatesByName {
   if (replay !== undefined)
     return {
       ...uptimeEstimates(replay, runs),
@@ -214,18 +240,12 @@ function configurationSample(
 }
 
 /** Widens the intervals of the metrics that a few events decide. `samples` has one entry for each metric. */
-function widened(
-  { timers }: Study,
-  metrics: readonly StudyMetric[],
-  samples: readonly Sample[],
-  until?: Micros,
-): Sample[] {
+function widened(study: Study, metrics: readonly StudyMetric[], samples: readonly Sample[], until?: Micros): Sample[] {
   const meanOf = (name: string): number | undefined => samples.find((sample) => sample.name === name)?.estimate?.mean;
   return metrics.map((metric, i) => {
     const { name, count, estimate } = samples[i]!;
     if (estimate === null) return { name, count, estimate };
-    const isTimer = timers.some((timer) => timer.name === name);
-    const amount = isTimer ? estimate.mean : outageEffectOn(metric, estimate, meanOf);
+    const amount = eventEffectOn(study, metric, estimate.mean, meanOf);
     return { name, count, estimate: allowingForUnseen(estimate, count, { amount, max: limitOf(metric.unit, until) }) };
   });
 }
@@ -274,6 +294,7 @@ export function* tableCsv(
   const serviceNames = [...serviceMetrics, ...lastMetricsOf(study)].map(({ name }) => name);
   const hasFailures = summed.some(({ failed }) => failed > 0);
   const hasUnobserved = summed.some(({ unobserved }) => unobserved !== undefined);
+  const percentiles = percentilesOf(study).map(({ name }) => name);
   const columns = [
     ...METRIC_NAMES.flatMap(estimateColumns),
     'undecided',
@@ -282,6 +303,8 @@ export function* tableCsv(
     ...(hasFailures ? ['failed'] : []),
     ...serviceNames.flatMap(estimateColumns),
     ...(hasUnobserved ? ['unobserved'] : []),
+    ...percentiles.flatMap(estimateColumns),
+    ...(timers.length > 0 ? ['lower bounds'] : []),
   ];
   yield `\ufeff${csvLine(['scenario', ...settings, 'runs', 'violations', ...columns])}`;
   for (const { scenario, settings: given, runs, violations, undecided, estimates, ...counts } of summed) {
@@ -291,16 +314,19 @@ export function* tableCsv(
     };
     const timerCells = timers.flatMap((name) => {
       const { runsWithoutMark, runsWithoutStart } = counts.timeUntil[name]!;
-      return [...cells(name), counts.measuredRuns[name]!, runsWithoutMark, runsWithoutStart];
+      return [...cells(name), counts.measuredRuns[name]! - runsWithoutMark, runsWithoutMark, runsWithoutStart];
     });
     const values = [...METRIC_NAMES.flatMap(cells), undecided, ...timerCells, ...partNames.flatMap(cells)];
     const outcome = [runs, runs === 0 ? null : violations, ...values, ...(hasFailures ? [counts.failed] : [])];
+    const lowerBounds = [...timers, ...percentiles].filter((name) => estimates[name]?.bound === 'lower');
     yield csvLine([
       scenario,
       ...settings.map((name) => valueOf(given[name])),
       ...outcome,
       ...serviceNames.flatMap(cells),
       ...(hasUnobserved ? [rounded(counts.unobserved ?? 0)] : []),
+      ...percentiles.flatMap(cells),
+      ...(timers.length > 0 ? [lowerBounds.join('; ')] : []),
     ]);
   }
 }
@@ -314,7 +340,11 @@ export function* runsCsv(study: Study, runs: readonly (Measured | FailedRun)[]):
   const measured = runs.filter((run) => 'verdict' in run);
   const serviceMetrics = serviceMetricsOf(study, measured);
   const ofPlacement = placementColumns(study, measured);
-  const last = lastMetricsOf(study);
+  const waits = study.timers.map((timer) => ({
+    name: `${timer.name} at least`,
+    of: (run: Measured) => waitedMs(timingOf(run, timer)),
+  }));
+  const last = [...lastMetricsOf(study), ...waits];
   const serviceColumns = [...serviceMetrics, ...ofPlacement, ...last].map(({ name }) => name);
   const columns = [...METRIC_NAMES, 'digest', ...timerColumns, ...partMetricNames(study)];
   const errorColumn = runs.some((run) => 'error' in run) ? ['error'] : [];
@@ -347,12 +377,12 @@ export function* runsCsv(study: Study, runs: readonly (Measured | FailedRun)[]):
   }
 }
 
-function settingNames({ configurations }: Pick<Study, 'configurations'>): readonly string[] {
+export function settingNames({ configurations }: Pick<Study, 'configurations'>): readonly string[] {
   return [...new Set(configurations.flatMap(({ settings }) => Object.keys(settings)))];
 }
 
 /** Converts a numeric setting from a string to a number, so that the CSV cell is numeric. */
-function valueOf(text = ''): string | number {
+export function valueOf(text = ''): string | number {
   return text !== '' && Number.isFinite(Number(text)) ? Number(text) : text;
 }
 

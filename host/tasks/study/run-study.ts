@@ -27,6 +27,7 @@ import { seriesExcerpts } from './artifact/series-excerpts.js';
 import { artifactWarnings, repeatPage } from './artifact/repeat-page.js';
 import { namedFiles, studySources } from './artifact/study-sources.js';
 import { earlierCopies, writeArtifact, type StudyArtifact } from './artifact/write-artifact.js';
+import { differencesCsv, withDifferences } from './differences.js';
 import { causeOf, failureOf, isRunError, type FailedRun } from './failed-runs.js';
 import { figureFiles, FIGURES_FOLDER } from './figure-files.js';
 import { figuresCsv, sumUpFigures } from './figures.js';
@@ -71,7 +72,10 @@ export interface StudyResult {
   readonly threshold?: StudyThreshold;
   /** The metrics of the scenarios, including the entries in `timeUntil` and `metrics`, each with a description. */
   readonly metrics: readonly StudyMetric[];
-  /** One entry per scenario and combination of settings, with the mean and 95% confidence interval of each metric. */
+  /**
+   * One entry per scenario and combination of settings, with the mean and 95% confidence interval of each metric, and with its
+   * differences from the first variant.
+   */
   readonly scenarios: readonly Summed[];
   /** One entry per experiment, comparing each of its metrics with the published or predicted value. */
   readonly experiments: readonly FigureTable[];
@@ -132,7 +136,7 @@ export function runStudy(file: string, options: StudyOptions = {}): Promise<Stud
     if (measured.length === 0 && failed.length > 0 && failed.every(({ error }) => causeOf(error) === 'input'))
       throw failed[0]!.error;
 
-    const summed = sumUp(study, measured, failed);
+    const summed = withDifferences(study, measured, sumUp(study, measured, failed));
     const ends = {
       // An experiment whose runs all failed has no table, which would read as "0 of 0 within tolerance".
       experiments: sumUpFigures(study, measured).filter(({ rows }) => rows.length > 0 || failed.length === 0),
@@ -307,7 +311,7 @@ async function writeResults(
   const { studyPage } = await import('../../../analysis/report/html/pages/study-page.js');
   const { studyFigures } = await import('../../../analysis/report/html/study-figures/study-figures.js');
   const { pictureText } = await import('../../../analysis/report/html/picture.js');
-  const { firstRunsOf, servicesOfRuns } = await import('./services-of-runs.js');
+  const { firstRunsOf, servicesOfRuns, timersOfRuns } = await import('./services-of-runs.js');
   const titles = scenarioTitles(study, measured);
   const titled = <Row extends { readonly scenario: string }>(rows: readonly Row[]): Row[] =>
     rows.map((row) => ({ ...row, title: titles.get(row.scenario) }));
@@ -317,6 +321,7 @@ async function writeResults(
     rows: titled(summed),
     services: titled(servicesOfRuns(study, measured, lanes)),
     firstRuns: titled(firstRunsOf(study, measured)),
+    timers: titled(timersOfRuns(study, measured)),
     experiments: figures,
     traceLength: trace?.length,
     threshold,
@@ -337,6 +342,7 @@ async function writeResults(
   };
   const parts: Readonly<Record<string, Iterable<string>>> = {
     ...(summed.length === 0 ? {} : { 'table.csv': tableCsv(study, summed, measured) }),
+    ...(summed.some(({ difference }) => difference) && { 'differences.csv': differencesCsv(summed) }),
     ...(figures.length === 0 ? {} : { 'figures.csv': figuresCsv(figures) }),
     'runs.csv': runsCsv(study, runs),
     'manifest.json': [`${JSON.stringify(manifest, null, 2)}\n`],

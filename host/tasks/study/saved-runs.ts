@@ -13,7 +13,7 @@ import { FIGURES_FOLDER, figureFiles } from './figure-files.js';
 import { timingOf } from './time-until.js';
 
 /** The files that a study writes. */
-const RESULTS = /^(runs\.jsonl|(runs|table|figures)\.csv|manifest\.json|REPEAT\.md|index\.html)$/;
+const RESULTS = /^(runs\.jsonl|(runs|table|figures|differences)\.csv|manifest\.json|REPEAT\.md|index\.html)$/;
 
 export const RUNS_FILE = 'runs.jsonl';
 

@@ -1,13 +1,19 @@
 import type { Period } from '../../../harness/load/service-sample.js';
 import { periodClustersOf } from '../../../harness/timeline/periods.js';
 import type { Lane } from '../../../analysis/report/html/plots/timeline-plot.js';
-import type { FirstRun, ServiceOfRuns } from '../../../analysis/report/html/study-figures/study-figures.js';
+import type {
+  FirstRun,
+  ServiceOfRuns,
+  TimersOfRuns,
+} from '../../../analysis/report/html/study-figures/study-figures.js';
 import { outageLengths, pooledLatencies } from './estimator/distributions.js';
 import { weightsOf } from './estimator/strata.js';
+import { intervalSamples } from './estimator/timer-estimates.js';
 import type { Replay } from './fleet/replay.js';
 import { groupsOf, type Measured } from './measured.js';
 import type { Study } from './plan.js';
 import { plannedEnd, servicesOf } from './service-metrics.js';
+import { weightedTimings } from './time-until.js';
 
 /**
  * Prepares the service of each configuration for the figures. The timeline shows the first seed that has a history.
@@ -52,6 +58,17 @@ export function servicesOfRuns(
         unmeasured: unmeasuredPeriods(first),
       })),
     };
+  });
+}
+
+/** Returns the intervals of each timer, for the figures of their distributions. */
+export function timersOfRuns(study: Study, measured: readonly Measured[]): TimersOfRuns[] {
+  return groupsOf(study, measured, 'scenario').map(({ configuration, group }, index) => {
+    const weights = weightsOf(study.replays?.[index], group);
+    const samples = study.timers.map(
+      (timer) => [timer.name, intervalSamples(weightedTimings(weights, timer))] as const,
+    );
+    return { ...configuration, intervals: new Map(samples) };
   });
 }
 

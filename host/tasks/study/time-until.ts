@@ -1,8 +1,10 @@
 import { nearestName } from '../../../checkers/values.js';
 import { US_PER_MS } from '../../../engine/time.js';
 import { configurationText } from '../../../analysis/report/html/configuration-text.js';
-import type { MarkWarning, TimingCounts } from '../../../analysis/report/json/study-report.js';
+import type { MarkWarning, StudyMetric, TimingCounts } from '../../../analysis/report/json/study-report.js';
 import type { EventPattern } from '../../../harness/schema/property-schema.js';
+import { mean } from '../../../harness/statistics.js';
+import { neverFinished, type WeightedTiming } from './estimator/timer-estimates.js';
 import { timerKey, type Timing } from './mark-timer.js';
 import { groupsOf, someOf, type Measured } from './measured.js';
 import type { Study, Timer } from './plan.js';
@@ -24,21 +26,58 @@ export function timingOf({ timings }: Measured, { rule }: Timer): Timing | undef
   return timings?.[timerKey(rule)];
 }
 
-/** The value of a timer in one run: the mean of its intervals, or null if there was none. */
+/** Returns the mean of a run's complete intervals, or null if there was none. */
 export function meanIntervalMs(timing: Timing | undefined): number | null {
   return timing === undefined || timing.intervals === 0 ? null : timing.totalUs / timing.intervals / US_PER_MS;
+}
+
+/** Returns the time for which a run waited for a mark that never came, or null if one came or the timer never started. */
+export function waitedMs(timing: Timing | undefined): number | null {
+  return timing !== undefined && neverFinished(timing) ? mean(timing.waitedUs) / US_PER_MS : null;
+}
+
+/** Returns the timings of a configuration's runs, each with the weight of its run. */
+export function weightedTimings(weights: ReadonlyMap<Measured, number>, timer: Timer): WeightedTiming[] {
+  return Array.from(weights, ([run, weight]) => ({ timing: timingOf(run, timer)!, weight }));
+}
+
+const PERCENTILES = [
+  { suffix: 'median', says: 'median', fraction: 0.5 },
+  { suffix: 'p95', says: '95th percentile', fraction: 0.95 },
+  { suffix: 'p99', says: '99th percentile', fraction: 0.99 },
+] as const;
+
+/** A metric that is a percentile of a timer's intervals in all runs. */
+export interface Percentile extends StudyMetric {
+  readonly timer: Timer;
+  readonly percentile: NonNullable<StudyMetric['percentile']>;
+}
+
+/** Returns the percentiles of all timers. A timer keeps its name if a percentile would have the same one. */
+export function percentilesOf({ timers }: Study): Percentile[] {
+  const all = timers.flatMap((timer) =>
+    PERCENTILES.map(({ suffix, says, fraction }) => ({
+      name: `${timer.name} ${suffix}`,
+      says: `${says} of ${timer.name} over all runs, in ms`,
+      unit: 'ms',
+      percentile: { metric: timer.name, fraction },
+      timer,
+    })),
+  );
+  return all.filter(({ name }) => timers.every((timer) => timer.name !== name));
 }
 
 /** The ways in which a run's timing can be incomplete. */
 const GAPS = {
   'no-start': ({ starts }: Timing) => starts === 0,
-  'no-mark': ({ starts, intervals }: Timing) => starts > 0 && intervals === 0,
+  'no-mark': neverFinished,
   unfinished: ({ intervals, unfinished }: Timing) => intervals > 0 && unfinished > 0,
 } as const;
 
 export function timingCounts(group: readonly Measured[], timer: Timer): TimingCounts {
   const timings = group.map((run) => timingOf(run, timer)!);
-  const total = (field: keyof Timing): number => timings.reduce((sum, timing) => sum + timing[field], 0);
+  const total = (field: keyof Timing & keyof TimingCounts): number =>
+    timings.reduce((sum, timing) => sum + timing[field], 0);
   return {
     runsWithoutStart: timings.filter(GAPS['no-start']).length,
     runsWithoutMark: timings.filter(GAPS['no-mark']).length,
@@ -50,7 +89,7 @@ export function timingCounts(group: readonly Measured[], timer: Timer): TimingCo
 
 type Groups = ReturnType<typeof groupsOf>;
 
-/** Reports mark names that never occurred, and the runs and intervals that the means leave out. */
+/** Reports mark names that never occurred, and the runs and intervals without a complete time. */
 export function markWarnings(study: Study, measured: readonly Measured[]): readonly MarkWarning[] {
   const groups = groupsOf(study, measured, 'scenario').filter(({ group }) => group.length > 0);
   return study.timers.flatMap((timer) => {
@@ -99,7 +138,7 @@ function gapWarnings(timer: Timer, groups: Groups): MarkWarning[] {
   const messages: Readonly<Record<keyof typeof GAPS, (runs: string) => string>> = {
     'no-start': (runs) => `${start} never occurred in ${runs}. These runs have no value.`,
     'no-mark': (runs) =>
-      `${absent} in ${runs}. The mean leaves out these runs, so it may understate the time. If they ended too early, raise \`until\`.`,
+      `${absent} in ${runs}. These runs count with the time that they waited, so results with ≥ are lower bounds. If they ended too early, raise \`until\`.`,
     unfinished: (runs) =>
       `the last ${start} was not followed by ${mark} in ${runs}. The mean leaves out that interval.`,
   };

@@ -43,11 +43,7 @@ export function XAxis({ axis, box, width, spacing = 36 }: XAxisProps): JSX.Eleme
     says,
     reach: textWidth(says, FONT.small) / 2 + 2,
   }));
-  // If the labels would overlap, only every second or third tick gets one.
-  const overlaps = (shown: typeof ticks): boolean =>
-    shown.slice(1).some(({ x, reach }, i) => x - shown[i]!.x < reach + shown[i]!.reach);
-  let labelled = ticks;
-  for (let stride = 2; overlaps(labelled); stride++) labelled = ticks.filter((_, i) => i % stride === 0);
+  const labelled = withoutCollisions(ticks);
   return (
     <>
       {ticks.map(({ x }) => (
@@ -73,6 +69,32 @@ export function XAxis({ axis, box, width, spacing = 36 }: XAxisProps): JSX.Eleme
       )}
     </>
   );
+}
+
+/** The label of a tick, which extends by `reach` to both sides. */
+interface TickLabel {
+  readonly x: number;
+  readonly says: string;
+  readonly reach: number;
+}
+
+/** Gaps that differ by less than this factor look regular, as those between 1, 3, 10 and 30 do on a logarithmic axis. */
+const REGULAR_GAP_RATIO = 1.5;
+
+/** Regular ticks keep every second or third label if theirs would overlap. Others lose only the labels that collide. */
+function withoutCollisions(ticks: readonly TickLabel[]): readonly TickLabel[] {
+  const collide = (left: TickLabel, right: TickLabel): boolean => right.x - left.x < left.reach + right.reach;
+  const gaps = ticks.slice(1).map(({ x }, i) => x - ticks[i]!.x);
+  if (Math.max(...gaps) < REGULAR_GAP_RATIO * Math.min(...gaps)) {
+    const overlaps = (shown: readonly TickLabel[]): boolean =>
+      shown.slice(1).some((tick, i) => collide(shown[i]!, tick));
+    let regular = ticks;
+    for (let stride = 2; overlaps(regular); stride++) regular = ticks.filter((_, i) => i % stride === 0);
+    return regular;
+  }
+  const kept: TickLabel[] = [];
+  for (const tick of ticks) if (kept.length === 0 || !collide(kept.at(-1)!, tick)) kept.push(tick);
+  return kept;
 }
 
 export function GridLine({ path }: { readonly path: string }): JSX.Element {

@@ -11,8 +11,8 @@ export interface Mean {
   readonly range?: readonly [low: number, high: number];
   /** True if only `range` is known. It is drawn as a pale bar, without a dot. */
   readonly isBound?: boolean;
-  /** True if the value is only known to be at least `mean`. It is drawn as an arrow. */
-  readonly isLowerBound?: boolean;
+  /** Present if the value is only known to be at least, or at most, `mean`. It is drawn as an arrow. */
+  readonly bound?: 'lower' | 'upper';
 }
 
 interface DotRow {
@@ -29,7 +29,14 @@ interface DotPlotProps {
   readonly rows: readonly DotRow[];
   readonly note: string;
   readonly labelWidth?: number;
+  /** A value that the axis includes and a line marks, such as the 0 of differences. */
+  readonly origin?: number;
 }
+
+const BOUNDS = {
+  lower: { relation: '≥', arrow: 'm0-4v8m0-4h9m-4-3l4 3l-4 3' },
+  upper: { relation: '≤', arrow: 'm0-4v8m0-4h-9m4-3l-4 3l4 3' },
+} as const;
 
 export function extentOf(value: Mean | null): number[] {
   return value === null ? [] : [value.mean, ...(value.range ?? [])];
@@ -37,13 +44,13 @@ export function extentOf(value: Mean | null): number[] {
 
 function meanText(value: Mean | null, unit: string): string {
   if (value === null) return 'no data';
-  if (value.isLowerBound === true) return `≥ ${rowText(value.mean, unit)}`;
+  if (value.bound !== undefined) return `${BOUNDS[value.bound].relation} ${rowText(value.mean, unit)}`;
   const numbers = value.isBound === true ? (value.range ?? []) : [value.mean];
   return numbers.map((number) => rowText(number, unit)).join('–');
 }
 
 /** Plots one mean and its interval per row, and prints the means at the right. */
-export function DotPlot({ quantity, unit, rows, note, labelWidth }: DotPlotProps): JSX.Element {
+export function DotPlot({ quantity, unit, rows, note, labelWidth, origin }: DotPlotProps): JSX.Element {
   const { left, lines } = rowLabels(
     rows.map(({ label }) => label),
     labelWidth,
@@ -58,12 +65,13 @@ export function DotPlot({ quantity, unit, rows, note, labelWidth }: DotPlotProps
   const axis = valueAxis(
     quantity,
     unit,
-    rows.flatMap(({ value, reference }) => extentOf(value).concat(reference ?? [])),
+    rows.flatMap(({ value, reference }) => extentOf(value).concat(reference ?? [], origin ?? [])),
   );
   const across = axisScale(axis, box.left, box.right);
   return (
     <Frame title={axis.says!} height={bottom + AXIS_HEIGHT} note={note}>
       <XAxis axis={axis} box={box} width={WIDTH} />
+      {origin === undefined ? null : <path d={`M${across(origin)} ${box.top}V${bottom}`} stroke={PRINT.grey} />}
       {rows.map(({ value, reference }, i) => {
         const y = middles[i]!;
         return (
@@ -92,10 +100,10 @@ export function DotPlot({ quantity, unit, rows, note, labelWidth }: DotPlotProps
                 stroke={PRINT.black}
               />
             )}
-            {value?.isLowerBound === true ? (
-              <path d={`M${across(value.mean)} ${y}m0-4v8m0-4h9m-4-3l4 3l-4 3`} fill="none" stroke={PRINT.black} />
-            ) : null}
-            {value === null || value.isBound === true || value.isLowerBound === true ? null : (
+            {value?.bound === undefined ? null : (
+              <path d={`M${across(value.mean)} ${y}${BOUNDS[value.bound].arrow}`} fill="none" stroke={PRINT.black} />
+            )}
+            {value === null || value.isBound === true || value.bound !== undefined ? null : (
               <circle cx={across(value.mean)} cy={y} r="2.8" fill={PRINT.blue} />
             )}
             <text x={WIDTH - 2} y={y + 3.5} font-size={FONT.small} text-anchor="end">

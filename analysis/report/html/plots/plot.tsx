@@ -38,6 +38,8 @@ export interface PlotPoint {
   readonly y: number | null;
   /** A confidence interval, drawn as a band around the line. */
   readonly range?: readonly [low: number, high: number];
+  /** True if the value is only known to be at least `y`. It is drawn as an arrow, in place of a marker. */
+  readonly isLowerBound?: boolean;
 }
 
 export interface PlotBar {
@@ -184,6 +186,10 @@ function Curve(props: Scales & PlotCurve & { readonly index: number }): JSX.Elem
     ...ranged.toReversed().map(({ x, low }) => place(x, low)),
   ];
   const errorBars = ranged.map(({ x, low, high }) => `M${place(x, low)}m-3 0h6m-3 0V${up(high)}m-3 0h6`).join('');
+  const arrows = points.flatMap(({ x, y, isLowerBound }) =>
+    isLowerBound && y !== null ? `M${place(x, y)}${UP_ARROW}` : [],
+  );
+  const marked = markers === 'none' ? [] : points.filter(({ isLowerBound }) => isLowerBound !== true);
   const intervals =
     line === undefined ? (
       <polygon class="plot-band" points={edge.join(' ')} fill-opacity="0.18" />
@@ -207,16 +213,21 @@ function Curve(props: Scales & PlotCurve & { readonly index: number }): JSX.Elem
       {segmentsOf(line ?? points).map((stretch) => (
         <polyline class="plot-line" points={stretch.map(({ x, y }) => place(x, y)).join(' ')} {...lineStyle(index)} />
       ))}
-      {(markers === 'none' ? [] : segmentsOf(points).flat()).map(({ x, y }) =>
-        markers !== undefined ? (
-          <Marker index={index} x={across(x)} y={up(y)} hollow={markers === 'hollow'} />
-        ) : (
-          <circle class="plot-point" cx={across(x)} cy={up(y)} r="2.5" />
-        ),
-      )}
+      {arrows.length === 0 ? null : <path class="plot-error" d={arrows.join('')} {...outline(index)} />}
+      {segmentsOf(marked)
+        .flat()
+        .map(({ x, y }) =>
+          markers !== undefined ? (
+            <Marker index={index} x={across(x)} y={up(y)} hollow={markers === 'hollow'} />
+          ) : (
+            <circle class="plot-point" cx={across(x)} cy={up(y)} r="2.5" />
+          ),
+        )}
     </>
   );
 }
+
+const UP_ARROW = 'm-4 0h8m-4 0v-12m-3 4l3-4l3 4';
 
 /** A circle, a square, a triangle and a diamond, each as a path that starts at the marker's centre. */
 const SHAPES = [

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { parseDuration, type Micros } from '../../../../engine/index.js';
+import { sumOf } from '../../../../harness/statistics.js';
 import { axisScale, type PlotAxis } from '../plots/axes.js';
 import { LineFigure } from '../plots/line-figure.js';
 import { pagesOf } from '../plots/pens.js';
@@ -8,7 +9,8 @@ import type { PlotPoint } from '../plots/plot.js';
 /** Weighted durations. */
 export interface Distribution {
   readonly label: string;
-  readonly samples: readonly { readonly value: Micros; readonly weight: number }[];
+  /** An unfinished duration is longer than its value. It counts in the total, so its curve stays below 100 %. */
+  readonly samples: readonly { readonly value: Micros; readonly weight: number; readonly isUnfinished?: boolean }[];
 }
 
 /** Round durations, each about three times the one before. */
@@ -41,7 +43,7 @@ export function distributionFigures(
     ticks: [0, 25, 50, 75, 100].map((at) => ({ at, says: String(at) })),
   };
   const series = all.map(({ label, samples }) => ({
-    name: samples.length === 0 ? `${label} (none)` : label,
+    name: label + remarkOn(samples),
     points: stepsOf(samples, x),
     markers: 'none' as const,
   }));
@@ -49,6 +51,13 @@ export function distributionFigures(
   return pages.map((page) => (
     <LineFigure says={`${quantity}: distribution function`} x={{ ...x, grid: true }} y={y} series={page} note={note} />
   ));
+}
+
+function remarkOn(samples: Distribution['samples']): string {
+  if (samples.length === 0) return ' (none)';
+  const unfinished = sumOf(samples, ({ weight, isUnfinished }) => (isUnfinished === true ? weight : 0));
+  const percent = (100 * unfinished) / sumOf(samples, ({ weight }) => weight);
+  return percent === 0 ? '' : ` (${Number(percent.toPrecision(percent > 99 ? 4 : 2))} % unfinished)`;
 }
 
 function durationAxis(samples: Distribution['samples'], quantity: string): PlotAxis {
@@ -63,12 +72,12 @@ function stepsOf(samples: Distribution['samples'], axis: PlotAxis): PlotPoint[] 
   const position = axisScale(axis, 0, RESOLUTION);
   const points: PlotPoint[] = [];
   let percent = 0;
-  for (const { value, weight } of samples.toSorted((a, b) => a.value - b.value)) {
+  for (const { value, weight, isUnfinished } of samples.toSorted((a, b) => a.value - b.value)) {
     const last = points.at(-1);
     const isMerged = last !== undefined && position(value) - position(last.x) < 1;
     if (isMerged) points.pop();
     else points.push({ x: value, y: percent });
-    percent += (100 * weight) / total;
+    if (isUnfinished !== true) percent += (100 * weight) / total;
     points.push({ x: isMerged ? last.x : value, y: percent });
   }
   return points;

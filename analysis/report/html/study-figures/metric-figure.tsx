@@ -42,7 +42,7 @@ export function quantityOf({ name, says, unit }: StudyMetric): string {
   return QUANTITIES.get(name) ?? capitalized(unit === undefined ? says : name);
 }
 
-function unitOf({ name, unit = '' }: StudyMetric): string {
+export function unitOf({ name, unit = '' }: StudyMetric): string {
   return name === 'throughput' ? 'requests/s' : unit;
 }
 
@@ -61,6 +61,8 @@ const LOG_RATIO = 30;
 const LABELLED_VALUES_MAX = 8;
 /** Means that span more than this factor are shown in the unit of their median. */
 const WIDE_RATIO = 1_000;
+/** The axis extends by this factor beyond a lower bound, which leaves room for its arrow. */
+const ARROW_ROOM = 1.1;
 
 function sweepAxis({ name, unit, values }: Sweep): PlotAxis {
   const distinct = [...new Set(values)].sort((a, b) => a - b);
@@ -94,26 +96,36 @@ export function metricFigure(
   const quantity = quantityOf(metric);
   const values = rows.map((row) => meanOf(row, metric, size));
   const isPartial = rows.map((row) => metric.table !== 'count' && uptimeBounds(row) !== null);
-  const hasLowerBound = values.some((value) => value?.isLowerBound === true);
+  const hasNoLoss = rows.some(({ estimates }) => estimates[metric.name]?.mean === Infinity);
+  const cause = hasNoLoss ? 'where nothing was lost' : 'where some runs never got there';
+  const arrows = values.some((value) => value?.bound !== undefined) ? ` An arrow marks a lower bound, ${cause}.` : '';
   const [sweep] = sweepsOf(rows);
   const seriesLabels = labelsOf(rows, sweep?.name);
-  if (sweep !== undefined && new Set(seriesLabels).size <= PEN_COUNT && !isPartial.includes(true) && !hasLowerBound) {
+  if (sweep !== undefined && new Set(seriesLabels).size <= PEN_COUNT && !isPartial.includes(true) && !hasNoLoss) {
     const all = values.map((value, i) => ({
       ...value,
       x: sweep.values[i]!,
       y: value?.mean ?? null,
+      isLowerBound: value?.bound === 'lower',
       label: seriesLabels[i]!,
     }));
     const series = Array.from(
       Map.groupBy(all, ({ label }) => label),
       ([name, own]) => {
         const points = own.toSorted((a, b) => a.x - b.x);
-        return { name, points, line: points, markers: 'hollow' as const };
+        const line = points.map((point) => (point.isLowerBound ? { ...point, y: null } : point));
+        return { name, points, line, markers: 'hollow' as const };
       },
     );
-    const y = valueAxis(quantity, unit, values.flatMap(extentOf));
+    const tips = all.flatMap((point) => (point.isLowerBound ? point.y! * ARROW_ROOM : []));
+    const y = valueAxis(quantity, unit, [...values.flatMap(extentOf), ...tips]);
     return (
-      <LineFigure says={`${quantity} by ${keyInWords(sweep.name)}`} x={sweepAxis(sweep)} {...{ y, series, note }} />
+      <LineFigure
+        says={`${quantity} by ${keyInWords(sweep.name)}`}
+        x={sweepAxis(sweep)}
+        {...{ y, series }}
+        note={note + arrows}
+      />
     );
   }
   const boundOf = (i: number): number | undefined =>
@@ -129,13 +141,7 @@ export function metricFigure(
     <DotPlot
       {...{ quantity, unit }}
       rows={dots}
-      note={
-        note +
-        bound +
-        partial +
-        (hasLowerBound ? ' An arrow marks a lower bound, where nothing was lost.' : '') +
-        omissionNote(ROWS_MAX, rows.length, 'configurations')
-      }
+      note={note + bound + partial + arrows + omissionNote(ROWS_MAX, rows.length, 'configurations')}
     />
   );
 }
@@ -146,7 +152,8 @@ export function meanOf(row: Estimates, { name }: StudyMetric, size: number): Mea
   if (bounds !== null) return { mean: bounds.least, range: [bounds.least, bounds.most], isBound: true };
   const estimate = row.estimates[name] ?? null;
   if (estimate === null) return null;
-  if (estimate.mean === Infinity) return { mean: estimate.low / size, isLowerBound: true };
+  if (estimate.mean === Infinity) return { mean: estimate.low / size, bound: 'lower' };
+  if (estimate.bound !== undefined) return { mean: estimate.mean / size, bound: estimate.bound };
   const hasInterval = row.measuredRuns[name]! > 1;
   return { mean: estimate.mean / size, ...(hasInterval && { range: [estimate.low / size, estimate.high / size] }) };
 }

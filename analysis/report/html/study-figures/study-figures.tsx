@@ -16,6 +16,7 @@ import { loadFigures } from './load-figure.js';
 import { atHighestLoad } from './sweeps.js';
 import { throughputFigures, type ThroughputSeries } from './throughput-figure.js';
 import { placementLanes } from './placement-lanes.js';
+import { differenceFigure } from './difference-figure.js';
 import { distributionFigures, type Distribution } from './distribution-figure.js';
 import { TimelinePlot, type Lane, type LaneGroup, type Period } from '../plots/timeline-plot.js';
 
@@ -42,6 +43,11 @@ export interface ServiceOfRuns extends Configured {
   }[];
 }
 
+/** The intervals that the timers of one configuration measured, by the name of the timer. */
+export interface TimersOfRuns extends Configured {
+  readonly intervals: ReadonlyMap<string, Distribution['samples']>;
+}
+
 /** The first measured run of a configuration. */
 export interface FirstRun extends Configured, ThroughputSeries {
   readonly seed: number;
@@ -53,6 +59,7 @@ export interface FigureData {
   readonly rows: readonly (Configured & Estimates & WithPeriod)[];
   readonly services: readonly ServiceOfRuns[];
   readonly firstRuns: readonly FirstRun[];
+  readonly timers?: readonly TimersOfRuns[];
   readonly experiments: readonly FigureTable[];
   /** The length of the failure trace, if the study has one. */
   readonly traceLength?: Micros | undefined;
@@ -75,6 +82,8 @@ const LANES_MAX = 16;
 const PANELS_MAX = 12;
 /** The latencies that are plotted against the throughput. */
 const LATENCIES: readonly string[] = ['p50', 'p99'];
+/** Besides the timers, these metrics get a figure of their differences. */
+const COMPARED: readonly string[] = ['downtime'];
 /** The counted parts of an estimate get no figure that could be cited in its place. */
 const UNPLOTTED: readonly string[] = ['counted downtime', 'counted mean time to data loss'];
 
@@ -91,6 +100,10 @@ export function studyFigures(data: FigureData): StudyFigure[] {
   const sampleNote = isSample
     ? `Means over ${areExact(rows) ? 'all ' : ''}${placements} placements, from ${seeds} weighted runs, with 95% confidence intervals.`
     : note;
+  const plotted = shownMetrics(metrics, rows).filter(
+    ({ name, percentile }) => !UNPLOTTED.includes(name) && !isFlawless(rows, name) && percentile === undefined,
+  );
+  const source = isSample ? `Weighted over ${placements} placements.` : 'All seeds.';
   const figures = [
     ...metrics
       .filter(({ name }) => LATENCIES.includes(name))
@@ -103,19 +116,25 @@ export function studyFigures(data: FigureData): StudyFigure[] {
       ),
     ...named('throughput-over-time', 'Throughput over time', figuresOverTime(firstRuns, isSample)),
     { name: 'timeline', caption: 'Timeline of service', svg: timelineFigure(services, isSample, remarks) },
-    ...distributionsOf(services, isSample ? `Weighted over ${placements} placements.` : 'All seeds.', remarks),
-    ...shownMetrics(metrics, rows)
-      .filter(({ name }) => !UNPLOTTED.includes(name) && !isFlawless(rows, name))
+    ...distributionsOf(services, source, remarks),
+    ...timerFigures(data, source, remarks),
+    ...plotted.map((metric) => ({
+      name: `metric-${metric.name}`,
+      caption: captionOf(metric),
+      svg: metricFigure(
+        metric,
+        rows,
+        metric.table === 'count'
+          ? countNote(metric, rows) + scope
+          : sampleNote + fewerValuesNote(metric, rows, seeds) + remarks(subjectOf(metric)),
+      ),
+    })),
+    ...plotted
+      .filter(({ name }) => COMPARED.includes(name) || data.timers?.[0]?.intervals.has(name))
       .map((metric) => ({
-        name: `metric-${metric.name}`,
-        caption: captionOf(metric),
-        svg: metricFigure(
-          metric,
-          rows,
-          metric.table === 'count'
-            ? countNote(metric, rows) + scope
-            : sampleNote + fewerValuesNote(metric, rows, seeds) + remarks(subjectOf(metric)),
-        ),
+        name: `difference-${metric.name}`,
+        caption: `${quantityOf(metric)}: difference from the first variant`,
+        svg: differenceFigure(metric, rows, remarks(subjectOf(metric))),
       })),
     ...experiments.map((table) => ({
       name: `experiment-${table.name}`,
@@ -218,6 +237,23 @@ function distributionsOf(ofAllLoads: readonly ServiceOfRuns[], source: string, r
       }),
     ),
   ];
+}
+
+/** Plots the distribution function of each timer. */
+function timerFigures({ metrics, timers = [] }: FigureData, source: string, remarks: Remarks): StudyFigure[] {
+  const { rows, note: load } = atHighestLoad(timers);
+  const labels = labelsOf(rows).slice(0, ROWS_MAX);
+  const omitted = omissionNote(ROWS_MAX, rows.length, 'configurations');
+  return metrics
+    .filter(({ name }) => rows[0]?.intervals.has(name))
+    .flatMap((metric) => {
+      const curves = labels.map((label, i) => ({ label, samples: rows[i]!.intervals.get(metric.name)! }));
+      const isOpen = curves.some(({ samples }) => samples.some(({ isUnfinished }) => isUnfinished));
+      const open = isOpen ? ' Runs that never got there keep a curve below 100 %.' : '';
+      const note = source + open + load + omitted + remarks(subjectOf(metric));
+      const svgs = distributionFigures(curves, 'Times', quantityOf(metric), note);
+      return named(`distribution-${metric.name}`, `Distribution of ${metric.name}`, svgs);
+    });
 }
 
 function timelineFigure(services: readonly ServiceOfRuns[], isSample: boolean, remarks: Remarks): JSX.Element | null {

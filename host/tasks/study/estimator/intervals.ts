@@ -20,18 +20,27 @@ export function estimateOf(values: readonly number[], max = Infinity): Estimate 
   return { mean: average, low: from, high: to };
 }
 
+/** Scales the weights so that their sum is 1. */
+export function sharesOf(samples: readonly Weighted[]): { readonly value: number; readonly share: number }[] {
+  const total = sumOf(samples, ({ weight }) => weight);
+  return samples.map(({ value, weight }) => ({ value, share: weight / total }));
+}
+
+/** Returns Kish's effective sample size: the number of equally weighted values that are as informative as these. */
+export function effectiveCount(samples: readonly Pick<Weighted, 'weight'>[]): number {
+  return Math.round(sumOf(samples, ({ weight }) => weight) ** 2 / sumOf(samples, ({ weight }) => weight ** 2));
+}
+
 /** Like `estimateOf`, for values that stand for different fractions of the population. */
 export function weightedEstimate(samples: readonly Weighted[], max = Infinity): Estimate | null {
   const values = samples.map(({ value }) => value);
   const isPlain = samples.every(({ weight }) => weight === samples[0]!.weight) || new Set(values).size === 1;
   if (isPlain) return estimateOf(values, max);
-  const total = sumOf(samples, ({ weight }) => weight);
-  const shares = samples.map(({ value, weight }) => ({ value, share: weight / total }));
+  const shares = sharesOf(samples);
   const average = sumOf(shares, ({ value, share }) => share * value);
   // A heavy value pulls the mean towards itself, which the divisor makes up for.
   const varianceOfMean = sumOf(shares, ({ value, share }) => (share * (value - average)) ** 2 / (1 - share));
-  // Kish's effective sample size.
-  const count = Math.max(2, Math.round(1 / sumOf(shares, ({ share }) => share ** 2)));
+  const count = Math.max(2, effectiveCount(samples));
   const { from, to } = meanInterval({ count, mean: average, variance: count * varianceOfMean }, max);
   return { mean: average, low: from, high: to };
 }

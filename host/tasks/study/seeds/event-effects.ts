@@ -1,5 +1,5 @@
-import type { Estimate } from '../../../../analysis/report/html/estimate.js';
 import type { StudyMetric } from '../../../../analysis/report/json/study-report.js';
+import type { Study } from '../plan.js';
 
 type Means = (name: string) => number | undefined;
 
@@ -14,11 +14,11 @@ const OUTAGE_EFFECTS = new Map<string, (mean: number, uptime: number) => number>
 ]);
 
 /**
- * Returns the part of a metric's mean that a configuration's few outages decide. The time without a quorum is not among
- * it, because the faults decide that.
+ * Returns the part of a metric's mean that a configuration's few outages or marks decide. The time without a quorum is not
+ * among it, because the faults decide that.
  */
-export function outageEffectOn({ name, slice }: StudyMetric, { mean }: Estimate, meanOf: Means): number {
-  if (name === 'recovery') return mean;
+export function eventEffectOn({ timers }: Study, { name, slice }: StudyMetric, mean: number, meanOf: Means): number {
+  if (name === 'recovery' || timers.some((timer) => timer.name === name)) return mean;
   const lost = 100 - (meanOf('uptime') ?? 100);
   if (lost === 0) return 0;
   const withoutQuorum = 100 - (meanOf('quorum') ?? 100);

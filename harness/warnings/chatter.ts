@@ -26,6 +26,8 @@ const NODES_MAX = 100;
 /** True if the clients have stopped and the nodes are still talking. Call this before the run is continued. */
 export function mayChatter({ run, options, aftermath }: EndedRun): boolean {
   const isWanted = options.sought === undefined ? options.continuesBriefly !== true : options.sought === 'chatter';
+  // A run that stops at a mark is meant to end with messages in flight.
+  if (run.result.ending === 'reached-mark') return false;
   if (!isWanted || run.violations.length > 0 || !haveClientsStopped(run)) return false;
   return canFollowMessages(run) && aftermath.messageChains().areAlive;
 }

@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../../base/maps.js';
 import type { Micros, ObservedEvent } from '../../../engine/index.js';
 import { matches } from '../../../harness/check/properties/property-events.js';
 import type { EventPattern } from '../../../harness/schema/property-schema.js';
@@ -33,8 +34,10 @@ const SAVED_LENGTHS_MAX = 200;
 
 /** The key under which a timing is saved. Renaming an entry in `timeUntil` keeps the saved runs valid. */
 export function timerKey(rule: TimerRule): string {
-  return JSON.stringify(rule);
+  return getOrInsert(keys, rule, () => JSON.stringify(rule));
 }
+
+const keys = new WeakMap<TimerRule, string>();
 
 /**
  * Measures the intervals between start events and marks as a run goes. Each mark ends at most one interval, and a mark

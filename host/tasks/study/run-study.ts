@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { configurationText } from '../../../analysis/report/html/configuration-text.js';
@@ -231,6 +231,7 @@ function runMissing(study: Study, earlier: readonly Measured[], saved: SavedRuns
   // Configurations differ in cost, so taking turns among them keeps the estimate of the remaining time steady.
   missing.sort((a, b) => a.seed - b.seed);
   const timers = study.timers.map(({ rule }) => rule);
+  const attempt = randomUUID();
   const failing = new Set<number>();
   const progress = new StudyProgress(task, earlier.length, study.configurations.length * study.seeds);
 
@@ -240,7 +241,8 @@ function runMissing(study: Study, earlier: readonly Measured[], saved: SavedRuns
     const job = {
       kind: 'measure',
       ...sourceOf(study, configuration, seed),
-      ...(context && { context }),
+      // Each placement has its own scenario, which few runs share.
+      ...(context === undefined ? { attempt } : { context }),
       listedAs: kind,
       seed: simulationSeedOf(study, configuration, seed),
       timers,

@@ -42,6 +42,7 @@ export const remoteJobSchema = z.discriminatedUnion('kind', [
   }),
   z.strictObject({
     kind: z.literal('measure'),
+    attempt: z.uuid().optional(),
     target: name,
     listedAs: z.enum(['scenario', 'experiment']),
     settings,

@@ -116,7 +116,17 @@ const RESULTS: Readonly<Record<RemoteJob['kind'], z.ZodType>> = {
     cutShortAt: number.optional(),
     isUnchecked: z.boolean().optional(),
     timings: z
-      .record(text, z.object({ starts: count, intervals: count, unfinished: count, totalUs: number }))
+      .record(
+        text,
+        z.object({
+          starts: count,
+          intervals: count,
+          unfinished: count,
+          totalUs: number,
+          lengthsUs: z.array(number),
+          waitedUs: z.array(number),
+        }),
+      )
       .optional(),
     marks: z.array(text).optional(),
   } satisfies Record<keyof JobResults['measure'], z.ZodType>),

@@ -16,6 +16,7 @@ import { testQuorums, type TestedQuorums } from '../../tasks/study/fleet/survivo
 import type { Measurements } from '../../tasks/study/measured.js';
 import { measureScenario } from '../../tasks/study/measure-scenario.js';
 import { executeRun } from './run-job.js';
+import { studyScenario } from './study-scenarios.js';
 
 type MeasureJob = Extract<Job, { kind: 'measure' }>;
 
@@ -27,21 +28,13 @@ export async function executeMeasure(
   progress: (done: number) => void,
 ): Promise<Measurements> {
   const { target, settings, seed, listedAs } = job;
-  const loaded = await load(target);
-  if (loaded.kind !== listedAs) {
-    const message = `${loaded.name} is listed under ${listedAs}s, but is not one`;
-    throw new UsageError('study', message, `list it under ${loaded.kind}s`);
-  }
-  if (loaded.kind === 'experiment') {
+  if (listedAs === 'experiment') {
+    await loadListed(job, load);
     const run = { kind: 'run', target, settings, seed, colour: false, columns: 80 } as const;
     const report = (await executeRun(run, load, host, progress)) as ExperimentRunReport;
     return { verdict: report.verdict, digest: report.digest, values: {}, experiment: figuresOf(report) };
   }
-  const scenario = withSettings(loaded, settings);
-  if (loaded.importedFrom !== undefined && nodesOf(scenario).length > nodesOf(loaded).length) {
-    const message = `${target} was imported for ${nodesOf(loaded).length} nodes, so its input says nothing about further ones`;
-    throw new UsageError('study', message, 'to sweep `nodes`, name the input under `trace` or `geography`');
-  }
+  const scenario = await studyScenario(job, () => configuredScenario(job, load));
   // Report only whole percentages, because a message between threads takes as long as dozens of simulation steps.
   let reported = 0;
   const reached = (time: Micros): void => {
@@ -53,6 +46,24 @@ export async function executeMeasure(
   } catch (error) {
     throw scenario.file === undefined ? error : locatedInFile(error, scenario.file, null);
   }
+}
+
+async function loadListed({ target, listedAs }: MeasureJob, load: LoadScenario): ReturnType<LoadScenario> {
+  const loaded = await load(target);
+  if (loaded.kind === listedAs) return loaded;
+  const message = `${loaded.name} is listed under ${listedAs}s, but is not one`;
+  throw new UsageError('study', message, `list it under ${loaded.kind}s`);
+}
+
+async function configuredScenario(job: MeasureJob, load: LoadScenario): Promise<Scenario> {
+  const { target, settings } = job;
+  const loaded = (await loadListed(job, load)) as Scenario;
+  const scenario = withSettings(loaded, settings);
+  if (loaded.importedFrom !== undefined && nodesOf(scenario).length > nodesOf(loaded).length) {
+    const message = `${target} was imported for ${nodesOf(loaded).length} nodes, so its input says nothing about further ones`;
+    throw new UsageError('study', message, 'to sweep `nodes`, name the input under `trace` or `geography`');
+  }
+  return scenario;
 }
 
 /** Runs one seed at one load for `capacity`. */

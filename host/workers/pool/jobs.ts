@@ -253,6 +253,8 @@ export type Job =
       readonly listedAs: 'scenario' | 'experiment';
       readonly settings: Settings;
       readonly seed: string;
+      /** Jobs with the same value may share the scenario that one of them has loaded. */
+      readonly attempt?: string;
       readonly timers: readonly TimerRule[];
       /** In microseconds. */
       readonly outageAfter?: number;

@@ -131,9 +131,12 @@ function experimentsText(experiments: readonly FigureTable[]): string | undefine
 function answerColumns(metrics: readonly StudyMetric[], rows: readonly StudyRow[], terminal: Terminal): StudyMetric[] {
   const { asked, usual } = answerMetrics(metrics, rows);
   const columns = [...asked, ...usual];
-  const width = (): number => TABLE_INDENT + columnsOf(aligned(answerCells(columns, rows))[0]!);
-  while (columns.length > Math.max(1, asked.length) && width() > proseWidth(terminal)) columns.pop();
+  while (columns.length > Math.max(1, asked.length) && tableWidth(columns, rows) > proseWidth(terminal)) columns.pop();
   return columns;
+}
+
+function tableWidth(columns: readonly StudyMetric[], rows: readonly StudyRow[]): number {
+  return TABLE_INDENT + columnsOf(aligned(answerCells(columns, rows))[0]!);
 }
 
 function answerCells(metrics: readonly StudyMetric[], rows: readonly StudyRow[]): string[][] {
@@ -143,7 +146,7 @@ function answerCells(metrics: readonly StudyMetric[], rows: readonly StudyRow[])
   return [
     ['', ...headings, ...(hasOutcomes ? ['violations'] : [])],
     ...rows.map((row) => [
-      [configurationText(row), replicasSuffix(row), ...unmeasuredLines(row)].join(''),
+      [configurationText(row).trimStart(), replicasSuffix(row), ...unmeasuredLines(row)].join(''),
       ...columns.map((metric) => oneLineCell(row, metric)),
       ...(hasOutcomes ? [outcomeLines(row).join(', ')] : []),
     ]),
@@ -171,12 +174,28 @@ function answerTables(
     ['', ...table.columns],
     ...table.rows.map(({ label, cells }) => [label, ...cells].map((lines) => lines.join(''))),
   ]);
-  const own = answerCells(columns, rows);
+  const labelled = withShortLabels(columns, rows, terminal);
+  const own = answerCells(columns, labelled);
   return [
     own[0]!.length > 1 ? leftAligned(own, terminal) : [],
-    differenceLines(columns, rows, terminal),
+    differenceLines(columns, labelled, terminal),
     ...bySite.map((cells) => leftAligned(cells, terminal)),
   ];
+}
+
+/** Leaves out the scenario that all rows share if the table is too wide, because the headline names it. */
+function withShortLabels(
+  columns: readonly StudyMetric[],
+  rows: readonly StudyRow[],
+  terminal: Terminal,
+): readonly StudyRow[] {
+  const isShared = rows.length > 1 && rows.every(({ scenario }) => scenario === rows[0]!.scenario);
+  if (!isShared || tableWidth(columns, rows) <= terminal.columns) return rows;
+  return rows.map(({ difference, ...row }) => ({
+    ...row,
+    scenario: '',
+    ...(difference && { difference: { ...difference, from: { ...difference.from, scenario: '' } } }),
+  }));
 }
 
 function differenceLines(columns: readonly StudyMetric[], all: readonly StudyRow[], terminal: Terminal): string[] {
@@ -186,7 +205,7 @@ function differenceLines(columns: readonly StudyMetric[], all: readonly StudyRow
   const formats = metrics.map((metric) => differenceCells(metric, rows));
   const cells = [
     ['', ...metrics.map((metric) => headingOf(metric.name) + unitSuffix(metric))],
-    ...rows.map((row) => [configurationText(row), ...formats.map((format) => inOneLine(format(row)))]),
+    ...rows.map((row) => [configurationText(row).trimStart(), ...formats.map((format) => inOneLine(format(row)))]),
   ];
   return [...paragraph(differenceTitle(rows, metrics), 2, terminal), ...leftAligned(cells, terminal)];
 }

@@ -1,7 +1,6 @@
-import { createHash, randomUUID } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { configurationText } from '../../../analysis/report/html/configuration-text.js';
 import type { FigureTable } from '../../../analysis/report/html/figure-table.js';
 import type {
   OmittedInput,
@@ -18,40 +17,36 @@ import { readText, shown } from '../../input/files/files.js';
 import { removeOutput, writeOutput } from '../../output/write-output.js';
 import { buildId } from '../../input/loading/build-id.js';
 import { codeVersion } from '../../input/loading/code-version.js';
-import { changedFiles, type FileReads } from '../../input/loading/file-reads.js';
+import { changedFiles } from '../../input/loading/file-reads.js';
 import { programFiles } from '../../input/loading/program-files.js';
-import { OutOfMemory, RunawayHandler } from '../../workers/pool/executor.js';
-import { mapInParallel, onCluster, runTask, type Task, type TaskOptions } from '../task.js';
+import { onCluster, runTask, type Task, type TaskOptions } from '../task.js';
 import { logExcerpts, type Excerpts } from './artifact/log-excerpts.js';
 import { seriesExcerpts } from './artifact/series-excerpts.js';
 import { artifactWarnings, repeatPage } from './artifact/repeat-page.js';
 import { namedFiles, studySources } from './artifact/study-sources.js';
 import { earlierCopies, writeArtifact, type StudyArtifact } from './artifact/write-artifact.js';
 import { differencesCsv, withDifferences } from './differences.js';
-import { causeOf, failureOf, isRunError, type FailedRun } from './failed-runs.js';
+import { causeOf, failureOf, isRunError } from './failed-runs.js';
 import { figureFiles, FIGURES_FOLDER } from './figure-files.js';
 import { figuresCsv, sumUpFigures } from './figures.js';
-import { locatedInStudy } from './fleet/study-error.js';
 import { loadWarnings } from './load-warnings.js';
 import type { Measured } from './measured.js';
 import { checkPartsExist } from './part-metrics.js';
-import { readStudy, simulationSeedOf, sourceOf, type Study } from './plan.js';
+import { readStudy, sourceOf, type Study } from './plan.js';
 import { metricsOf, runsCsv, sumUp, tableCsv, type Summed } from './results.js';
+import { runMissing, type Run } from './run-missing.js';
 import { runWarnings } from './run-warnings.js';
 import { SavedRuns, type RunsHeader } from './saved-runs.js';
 import { scenarioTitles } from './scenario-titles.js';
 import { seedWarnings } from './seeds/seed-warnings.js';
 import { serviceWarnings } from './service-warnings.js';
 import { checkStudyFolder, identityOf } from './study-folder.js';
-import { StudyProgress } from './study-progress.js';
 import { hiddenOutageWarnings, ownThresholds, withCommonThresholds, type OwnThresholds } from './study-thresholds.js';
 import { markWarnings } from './time-until.js';
 import { violationWarnings } from './violation-warnings.js';
 import type { TraceScenarios } from './fleet/trace-scenarios.js';
 import { studyOutcome } from './study-outcome.js';
 import type { RunVerdict } from '../../../harness/index.js';
-
-type Run = Measured | FailedRun;
 
 /** Options for {@link runStudy}. */
 export interface StudyOptions extends TaskOptions {
@@ -217,62 +212,6 @@ async function partsOf(study: Study, { executor }: Task): Promise<string[] | und
     for (const name of found) names.add(name);
   }
   return [...names];
-}
-
-/** Executes the runs that are not in `earlier`, and saves each as soon as it has been measured. */
-function runMissing(study: Study, earlier: readonly Measured[], saved: SavedRuns, task: Task): Promise<Run[]> {
-  const { executor, signal } = task;
-  const known = new Set(earlier.map(({ configuration, seed }) => `${configuration}/${seed}`));
-  const missing = study.configurations.flatMap((_, configuration) =>
-    Array.from({ length: study.seeds }, (__, index) => ({ configuration, seed: index + 1 })).filter(
-      ({ seed }) => !known.has(`${configuration}/${seed}`),
-    ),
-  );
-  // Configurations differ in cost, so taking turns among them keeps the estimate of the remaining time steady.
-  missing.sort((a, b) => a.seed - b.seed);
-  const timers = study.timers.map(({ rule }) => rule);
-  const attempt = randomUUID();
-  const failing = new Set<number>();
-  const progress = new StudyProgress(task, earlier.length, study.configurations.length * study.seeds);
-
-  return mapInParallel(missing, task, async ({ configuration, seed }, index): Promise<Run | undefined> => {
-    const { kind, scenario, settings } = study.configurations[configuration]!;
-    const context = study.replays?.[configuration]?.runs[seed - 1]?.context;
-    const job = {
-      kind: 'measure',
-      ...sourceOf(study, configuration, seed),
-      // Each placement has its own scenario, which few runs share.
-      ...(context === undefined ? { attempt } : { context }),
-      listedAs: kind,
-      seed: simulationSeedOf(study, configuration, seed),
-      timers,
-      ...study.measuring,
-    } as const;
-    const onProgress = (fraction: number | null): void => progress.advance(index, fraction ?? 0);
-    const reads: FileReads = {};
-    const options = { signal, onProgress, onReads: (more: FileReads) => Object.assign(reads, more) };
-    const outcome = await executor
-      .submit(job, options)
-      .catch((error: unknown) => {
-        // An earlier run in the same worker may have leaked the memory.
-        if (!(error instanceof OutOfMemory || (error instanceof RunawayHandler && error.outOfMemory))) throw error;
-        return executor.submit(job, { ...options, isolated: true });
-      })
-      .catch((error: unknown) => {
-        if (signal.aborted) return undefined;
-        if (isRunError(error)) return { error: locatedInStudy(error, study, configuration, seed) };
-        throw error;
-      });
-    if (outcome === undefined) return undefined;
-    const run = { configuration, seed, ...outcome };
-    if (!('error' in run)) saved.append(run, reads);
-    else if (!failing.has(configuration)) {
-      failing.add(configuration);
-      task.log(`${configurationText({ scenario, settings })} failed with seed ${seed}`);
-    }
-    progress.finish(index);
-    return run;
-  });
 }
 
 interface Inputs extends Pick<RunsHeader, 'version' | 'build'> {

@@ -94,14 +94,18 @@ export class SavedRuns {
     return [...runs.values()];
   }
 
-  append({ configuration, ...rest }: Measured, reads: FileReads): void {
+  append(runs: readonly Measured[], reads: FileReads): void {
+    const text = runs.map((run) => `${this.lineOf(run, reads)}\n`).join('');
+    writing(this.file, () => appendFileSync(this.file, text));
+  }
+
+  private lineOf({ configuration, ...rest }: Measured, reads: FileReads): string {
     const one = this.study.configurations[configuration]!;
     const scenario = shown(one.scenario);
     const added = this.logOf(scenario).add(reads, this.log);
     const variant = this.variantOf(configuration, rest.seed);
     const line: Line = { of: configurationText(one), scenario, ...(variant !== undefined && { variant }), ...rest };
-    const text = JSON.stringify(Object.keys(added).length > 0 ? { ...line, reads: added } : line);
-    writing(this.file, () => appendFileSync(this.file, `${text}\n`));
+    return JSON.stringify(Object.keys(added).length > 0 ? { ...line, reads: added } : line);
   }
 
   /** The files that the saved runs of the study's present scenarios have read. */

@@ -24,9 +24,10 @@ export class StudyProgress {
     this.report();
   }
 
-  finish(run: number): void {
+  /** @param count the number of runs that the job has made */
+  finish(run: number, count = 1): void {
     this.fractions.delete(run);
-    this.done++;
+    this.done += count;
     this.report();
   }
 

@@ -48,6 +48,17 @@ export async function executeMeasure(
   }
 }
 
+/** Runs several seeds that are too short to report their progress. */
+export async function executeMeasureSeeds(
+  { seeds, ...job }: Extract<Job, { kind: 'measure-seeds' }>,
+  load: LoadScenario,
+  host: HostServices,
+): Promise<Measurements[]> {
+  const results: Measurements[] = [];
+  for (const seed of seeds) results.push(await executeMeasure({ ...job, kind: 'measure', seed }, load, host, () => {}));
+  return results;
+}
+
 async function loadListed({ target, listedAs }: MeasureJob, load: LoadScenario): ReturnType<LoadScenario> {
   const loaded = await load(target);
   if (loaded.kind === listedAs) return loaded;

@@ -135,6 +135,8 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
       return (await import('../jobs/follow-job.js')).executeFollow(job, load, host);
     case 'measure':
       return (await import('../jobs/measure-job.js')).executeMeasure(job, load, host, progressTo(post));
+    case 'measure-seeds':
+      return (await import('../jobs/measure-job.js')).executeMeasureSeeds(job, load, host);
     case 'submission':
       return executeSubmission(job.file, underWatch);
     case 'mutants':

@@ -247,21 +247,9 @@ export type Job =
   /** Drives a protocol through the steps of a model. */
   | { readonly kind: 'follow'; readonly trace: string; readonly mapping: string; readonly bug?: string }
   /** Runs one seed of one configuration of a study. */
-  | {
-      readonly kind: 'measure';
-      readonly target: string;
-      readonly listedAs: 'scenario' | 'experiment';
-      readonly settings: Settings;
-      readonly seed: string;
-      /** Jobs with the same value may share the scenario that one of them has loaded. */
-      readonly attempt?: string;
-      readonly timers: readonly TimerRule[];
-      /** In microseconds. */
-      readonly outageAfter?: number;
-      readonly thresholds?: OutageThresholds;
-      readonly context?: RunContext;
-      readonly skipsSteady?: boolean;
-    }
+  | (Measuring & { readonly kind: 'measure'; readonly seed: string })
+  /** Runs several short seeds of one configuration of a study. */
+  | (Measuring & { readonly kind: 'measure-seeds'; readonly seeds: readonly string[] })
   /** Runs one configuration of a study without its faults, to find the default thresholds of its outages. */
   | { readonly kind: 'thresholds'; readonly target: string; readonly settings: Settings; readonly seed: string }
   /** Checks that a student's file loads. */
@@ -303,6 +291,21 @@ const BUDGETS: Partial<Record<Job['kind'], JobBudget>> = {
 
 export function budgetOf({ kind }: Job): JobBudget {
   return BUDGETS[kind] ?? USUAL_BUDGET;
+}
+
+/** A configuration of a study, and the way in which its runs are measured. */
+export interface Measuring {
+  readonly target: string;
+  readonly listedAs: 'scenario' | 'experiment';
+  readonly settings: Settings;
+  /** Jobs with the same value may share the scenario that one of them has loaded. */
+  readonly attempt?: string;
+  readonly timers: readonly TimerRule[];
+  /** In microseconds. */
+  readonly outageAfter?: number;
+  readonly thresholds?: OutageThresholds;
+  readonly context?: RunContext;
+  readonly skipsSteady?: boolean;
 }
 
 /** One run of the `maelstrom` command. */
@@ -384,6 +387,7 @@ export interface JobResults {
   maelstrom: MaelstromReport & { readonly repro?: Repro };
   follow: FollowReport;
   measure: Measurements;
+  'measure-seeds': Measurements[];
   /** Null if nothing is served without faults. */
   thresholds: OutageThresholds | null;
   mutants: MutantList;

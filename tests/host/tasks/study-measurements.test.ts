@@ -114,7 +114,7 @@ describe('the time until a mark', () => {
     const [definition] = studyOf({ scenarios: ['a'], timeUntil: { t: { mark: 'up', ...rule } } }).timers;
     const timer = new MarkTimer(definition!.rule);
     for (const event of events) timer.see(event);
-    expect(timer.timing).toEqual({ starts, intervals, unfinished, totalUs: ms(totalMs!) });
+    expect(timer.timingAt(ms(10_000))).toMatchObject({ starts, intervals, unfinished, totalUs: ms(totalMs!) });
   });
 
   const scenario = withSettings(scenarioNamed('raft/happy-path') as Scenario, {

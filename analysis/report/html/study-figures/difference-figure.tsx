@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import type { StudyMetric } from '../../json/study-report.js';
+import { counted } from '../../text/layout.js';
 import { baselineOf, differenceIn } from '../difference-table.js';
 import type { Estimates } from '../estimate.js';
 import { DotPlot, type Mean } from '../plots/dot-plot.js';
@@ -37,7 +38,9 @@ export function differenceFigure(metric: StudyMetric, rows: readonly Row[], rema
   const arrows = all.some(({ bound }) => bound !== undefined)
     ? ' An arrow marks a bound, because some runs never got there.'
     : '';
-  const note = `${method} from ${baselineInWords(all[0]!.row, rows)}, with 95% confidence intervals.${arrows}`;
+  const unknown = rows.filter(({ difference }) => difference !== undefined).length - all.length;
+  const omitted = unknown === 0 ? '' : ` The difference of ${counted(unknown, 'variant')} is unknown.`;
+  const note = `${method} from ${baselineInWords(all[0]!.row, rows)}, with 95% confidence intervals.${arrows}${omitted}`;
   return (
     <DotPlot
       quantity={`${quantityOf(metric)}: difference`}

@@ -94,6 +94,11 @@ export function studyFigures(data: FigureData): StudyFigure[] {
   const scope = scopeNote(data);
   const remarks: Remarks = (subject) =>
     scope + (subject === 'service' ? definition : '') + warningNote(warnings, subject, rows);
+  // A timer sees the whole run, and not only the period of the other metrics.
+  const remarksOn = (metric: StudyMetric): string =>
+    isTimer(data, metric) && data.traceLength === undefined
+      ? warningNote(warnings, 'requests', rows)
+      : remarks(subjectOf(metric));
   const note = `Means of ${seeds} seeds, with 95% confidence intervals.`;
   const placements = placementsIn(rows);
   const isSample = placements > 1;
@@ -117,7 +122,7 @@ export function studyFigures(data: FigureData): StudyFigure[] {
     ...named('throughput-over-time', 'Throughput over time', figuresOverTime(firstRuns, isSample)),
     { name: 'timeline', caption: 'Timeline of service', svg: timelineFigure(services, isSample, remarks) },
     ...distributionsOf(services, source, remarks),
-    ...timerFigures(data, source, remarks),
+    ...timerFigures(data, source, remarksOn),
     ...plotted.map((metric) => ({
       name: `metric-${metric.name}`,
       caption: captionOf(metric),
@@ -126,15 +131,15 @@ export function studyFigures(data: FigureData): StudyFigure[] {
         rows,
         metric.table === 'count'
           ? countNote(metric, rows) + scope
-          : sampleNote + fewerValuesNote(metric, rows, seeds) + remarks(subjectOf(metric)),
+          : sampleNote + fewerValuesNote(metric, rows, seeds) + remarksOn(metric),
       ),
     })),
     ...plotted
-      .filter(({ name }) => COMPARED.includes(name) || data.timers?.[0]?.intervals.has(name))
+      .filter((metric) => COMPARED.includes(metric.name) || isTimer(data, metric))
       .map((metric) => ({
         name: `difference-${metric.name}`,
         caption: `${quantityOf(metric)}: difference from the first variant`,
-        svg: differenceFigure(metric, rows, remarks(subjectOf(metric))),
+        svg: differenceFigure(metric, rows, remarksOn(metric)),
       })),
     ...experiments.map((table) => ({
       name: `experiment-${table.name}`,
@@ -239,18 +244,23 @@ function distributionsOf(ofAllLoads: readonly ServiceOfRuns[], source: string, r
   ];
 }
 
+function isTimer({ timers = [] }: FigureData, { name }: StudyMetric): boolean {
+  return timers.some(({ intervals }) => intervals.has(name));
+}
+
 /** Plots the distribution function of each timer. */
-function timerFigures({ metrics, timers = [] }: FigureData, source: string, remarks: Remarks): StudyFigure[] {
+function timerFigures(data: FigureData, source: string, remarksOn: (metric: StudyMetric) => string): StudyFigure[] {
+  const { metrics, timers = [] } = data;
   const { rows, note: load } = atHighestLoad(timers);
   const labels = labelsOf(rows).slice(0, ROWS_MAX);
   const omitted = omissionNote(ROWS_MAX, rows.length, 'configurations');
   return metrics
-    .filter(({ name }) => rows[0]?.intervals.has(name))
+    .filter((metric) => isTimer(data, metric))
     .flatMap((metric) => {
       const curves = labels.map((label, i) => ({ label, samples: rows[i]!.intervals.get(metric.name)! }));
       const isOpen = curves.some(({ samples }) => samples.some(({ isUnfinished }) => isUnfinished));
-      const open = isOpen ? ' Runs that never got there keep a curve below 100 %.' : '';
-      const note = source + open + load + omitted + remarks(subjectOf(metric));
+      const open = isOpen ? ' Runs that never got there keep a curve below 100%.' : '';
+      const note = source + open + load + omitted + remarksOn(metric);
       const svgs = distributionFigures(curves, 'Times', quantityOf(metric), note);
       return named(`distribution-${metric.name}`, `Distribution of ${metric.name}`, svgs);
     });

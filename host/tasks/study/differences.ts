@@ -14,7 +14,6 @@ import { groupsOf, type Measured } from './measured.js';
 import type { Configuration, Study, Timer } from './plan.js';
 import { combinedEstimates, rounded, runMetricsOf, settingNames, valueOf, type Summed } from './results.js';
 import { eventEffectOn } from './seeds/event-effects.js';
-import { allowingForUnseen } from './seeds/few-values.js';
 import type { DerivedMetric } from './service-metrics.js';
 import { percentilesOf, timingOf } from './time-until.js';
 
@@ -119,10 +118,8 @@ function ofEstimates({ variant, baseline, pairs }: Comparison, name: string, cor
   return { ...differenceOfEstimates(own, other, correlation), pairs: correlation === undefined ? 0 : pairs.length };
 }
 
-function pairedMean(
-  { study, variant, baseline, pairs }: Comparison,
-  metric: DerivedMetric<Measured>,
-): Difference | null {
+function pairedMean(comparison: Comparison, metric: DerivedMetric<Measured>): Difference | null {
+  const { study, variant, baseline, pairs } = comparison;
   const differences = [...weightsOf(variant.replay, pairs)].flatMap(([pair, weight]) => {
     const own = metric.of(pair.variant);
     const other = metric.of(pair.baseline);
@@ -130,17 +127,15 @@ function pairedMean(
   });
   if (differences.length === 0) return null;
   const plain = meanDifference(differences);
-  if (variant.replay !== undefined) return { ...plain, pairs: differences.length };
-  // A few seeds may have missed an outcome of either configuration, and agree on their difference by accident.
-  const allowance = ({ row: { estimates } }: Side): Estimate => {
-    const { mean: value } = estimates[metric.name]!;
-    const amount = eventEffectOn(study, metric, value, (name) => estimates[name]?.mean);
-    const max = metric.unit === '%' ? 100 : Infinity;
-    return allowingForUnseen({ mean: value, low: value, high: value }, differences.length, { amount, max });
-  };
-  const unseen = differenceOfEstimates(allowance(variant), allowance(baseline));
-  const around = mapEstimate(unseen, (value) => plain.mean + (value - unseen.mean));
-  return { ...spanning(plain, around), pairs: differences.length };
+  const restsOnEvents = [variant, baseline].some(
+    ({ row: { estimates } }) =>
+      eventEffectOn(study, metric, estimates[metric.name]!.mean, (name) => estimates[name]?.mean) !== 0,
+  );
+  // A few seeds may have missed an outcome of either side, and agree on their difference by accident. The sides' own intervals
+  // allow for that.
+  const isDoubtful = variant.replay === undefined && differences.length < TRUSTED_VALUES_MIN && restsOnEvents;
+  const independent = isDoubtful ? ofEstimates(comparison, metric.name) : null;
+  return { ...spanning(plain, independent ?? plain), pairs: differences.length };
 }
 
 /** Returns the differences in which the time without a quorum cancels, together with its error. */

@@ -46,8 +46,7 @@ export interface MeasureOptions {
 }
 
 /** Runs one seed of one configuration of a study, and returns its measurements. */
-export function measureScenario(written: Scenario, options: MeasureOptions, host: HostServices): Measurements {
-  const scenario = withDrawnTimes(written, options.seed);
+export function measureScenario(scenario: Scenario, options: MeasureOptions, host: HostServices): Measurements {
   const measurements = measureOnce(scenario, options, host);
   const { cutShortAt, dataLostAt, verdict } = measurements;
   const mayHideLoss = verdict === 'violation' && cutShortAt !== undefined && dataLostAt === undefined;
@@ -68,7 +67,7 @@ function measureOnce(scenario: Scenario, options: MeasureOptions, host: HostServ
   const hasHistory = scenario.history !== 'measured';
   const timers = options.timers.map((rule) => new MarkTimer(rule));
   const meters = new RunMeters(scenario, scale, thresholdsFor(scenario, options, host), context);
-  const durability = new DurabilityMeter(simulated);
+  const durability = new DurabilityMeter(withDrawnTimes(simulated, seed));
   const traffic = new TrafficMeter(scenario, scale);
   const observer: Observer = (event) => {
     for (const timer of timers) timer.see({ ...event, time: trueTime(event.time) });
@@ -85,7 +84,8 @@ function measureOnce(scenario: Scenario, options: MeasureOptions, host: HostServ
     seed,
     host: { ...host, reached: (time) => host.reached?.(shortened ? (scenario.until + trueTime(time)) / 2 : time) },
     executionMode: 'direct',
-    recordsQuorum: true,
+    // Without requests, there is no service to compare with the quorum.
+    recordsQuorum: scenario.clients !== undefined || scenario.script !== undefined,
     observer,
     onSimulation(simulation) {
       meters.watch(simulation);

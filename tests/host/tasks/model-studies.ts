@@ -17,6 +17,7 @@ import { testQuorums } from '../../../host/tasks/study/fleet/survivors/test-quor
 import { placementCount, replacementOf } from '../../../host/tasks/study/fleet/trace-plan.js';
 import type { Measured } from '../../../host/tasks/study/measured.js';
 import { readStudy } from '../../../host/tasks/study/plan.js';
+import { withDifferences } from '../../../host/tasks/study/differences.js';
 import { sumUp, type Summed } from '../../../host/tasks/study/results.js';
 import { claimingMajority, hoursWithoutQuorum, isQuorumOf, type QuorumSystem } from './random-quorums.js';
 import { meanHours, nextLeaders, type Leader, type Quorums, type Trace } from './unequal-quorums.js';
@@ -216,6 +217,7 @@ function modelRun(
   { quorums, system }: FleetKind,
   rules: readonly QuorumRule[],
   random: () => number,
+  slowdown = 1,
 ): Partial<Measured> {
   const counted = countSets(deployment, members, rules);
   const { losses, dataLostAt } = counted[0]!;
@@ -230,7 +232,7 @@ function modelRun(
         ? [...losses, ...leaderCrashes.map((time) => ({ from: time, to: time }))]
         : leaderlessPeriods(members, quorums, random);
   const outages = periods.map(({ from, to }): ServiceOutage => {
-    const electionMean = system === undefined ? ELECTION_MEAN : 0;
+    const electionMean = system === undefined ? slowdown * ELECTION_MEAN : 0;
     const recovery = to < UNTIL ? 1 - electionMean * Math.log(1 - random()) : null;
     const end = to + (recovery ?? 0);
     return { from, to: end, length: end - from, count: 1, recovery };
@@ -247,17 +249,25 @@ function modelRun(
   return { account, dataLostAt: deployment.options.means === 'wipe' ? (forgottenAt ?? dataLostAt) : null };
 }
 
+/** A second protocol, whose elections take `slowdown` times as long, and may use the same random numbers. */
+interface Variant {
+  readonly slowdown: number;
+  readonly isShared: boolean;
+}
+
+/** Returns the results of the model, or those of its variant. */
 export async function modelStudy(
   trace: Trace,
   kind: FleetKind,
   seed: number,
   size: { seeds: number; count: number },
+  variant?: Variant,
 ): Promise<Summed> {
   const means = kind.wipes ? 'wipe' : 'crash';
   const fields = {
     name: 'model',
     trace: { file: 'x', means },
-    protocols: ['model'],
+    protocols: variant === undefined ? ['model'] : ['model', 'variant'],
     placement: { count: size.count },
     seeds: size.seeds,
   };
@@ -299,15 +309,20 @@ export async function modelStudy(
     simulationSeed: 0,
     context,
   }));
-  const random = seededStream(String(seed), 'model', '');
-  const measured = runs.map(({ placement }, index): Measured => ({
-    configuration: 0,
-    seed: index + 1,
-    verdict: 'ok',
-    digest: '',
-    values: {},
-    load: { until: UNTIL, scripted: 0, clients: null },
-    ...modelRun(deployment, membersOf(placement), kind, rules, random),
-  }));
-  return sumUp({ ...study, replays: [{ runs, count, settings: {}, isCounted: true, findings: [] }] }, measured)[0]!;
+  const measure = (configuration: number, stream: string, slowdown = 1): Measured[] => {
+    const random = seededStream(String(seed), stream, '');
+    return runs.map(({ placement }, index) => ({
+      configuration,
+      seed: index + 1,
+      verdict: 'ok',
+      digest: '',
+      values: {},
+      load: { until: UNTIL, scripted: 0, clients: null },
+      ...modelRun(deployment, membersOf(placement), kind, rules, random, slowdown),
+    }));
+  };
+  const ofVariant = variant === undefined ? [] : measure(1, variant.isShared ? 'model' : 'variant', variant.slowdown);
+  const measured = [...measure(0, 'model'), ...ofVariant];
+  const replays = fields.protocols.map(() => ({ runs, count, settings: {}, isCounted: true, findings: [] }));
+  return withDifferences({ ...study, replays }, measured, sumUp({ ...study, replays }, measured)).at(-1)!;
 }

@@ -161,7 +161,10 @@ describe('the time until a mark', () => {
     const { rows, warnings } = await measure(timers, { until: ['500ms', '610ms'] });
     expect(rows.map(({ estimates, timeUntil }) => [estimates['t'], timeUntil['t']])).toMatchObject([
       [null, { runsWithoutStart: 1, runsWithoutMark: 0 }],
-      [null, { runsWithoutStart: 0, runsWithoutMark: 1 }],
+      [
+        { mean: 10, bound: 'lower' },
+        { runsWithoutStart: 0, runsWithoutMark: 1 },
+      ],
     ]);
     expect(warnings).toMatchObject([
       { kind: 'no-start', configurations: ['s until=500ms'] },

@@ -14,13 +14,13 @@ export function differenceClause(
   rows: readonly StudyRow[],
 ): string {
   const direct = differenceBetween(highest, lowest, metric) ?? reversed(differenceBetween(lowest, highest, metric));
-  if (direct !== undefined) {
+  const overlap = lowest.estimates[metric.name]!.high >= highest.estimates[metric.name]!.low;
+  if (direct !== undefined && (overlap || direct.pairs > 0)) {
     const [value, interval] = differenceLines(direct, metric);
     const unit = metric.unit === '%' ? ' points' : metric.unit === '1/s' ? '/s' : '';
     const doubt = includesZero(direct) ? ', which may be due to chance' : '';
     return `, a ${direct.pairs > 0 ? 'paired ' : ''}difference of ${value}${unit} (${interval})${doubt}`;
   }
-  const overlap = lowest.estimates[metric.name]!.high >= highest.estimates[metric.name]!.low;
   if (!overlap) return '';
   const all = rows.flatMap((row) => differenceIn(row, metric) ?? []);
   const clear = all.filter((difference) => !includesZero(difference)).length;

@@ -46,7 +46,7 @@ describe('a distribution as the time of a fault', () => {
   it('is a plain time in the plans of a repro, and when steady periods are skipped', () => {
     const scenario = withFault({ at: EARLY, for: EARLY }, { until: '2s' });
     const run = runScenario(scenario, { seed: '3' });
-    const { plan, drawn } = writtenOut(scenario, reproOf(run, {}));
+    const { plan, drawn } = writtenOut(scenario, reproOf({ scenario, seed: '3' }, {}, {}));
     const { at } = run.result.struckFaults[0]!;
     for (const one of [plan, drawn]) expect(injected(withPlan(scenario, one), 99).at).toBe(at);
     expect(skipSteady(scenario, { seed: '3' }).scenario.faults).toMatchObject([{ at }]);

@@ -7,6 +7,7 @@ import { MarkTimer, timerKey } from '../../../host/tasks/study/mark-timer.js';
 import type { Measured } from '../../../host/tasks/study/measured.js';
 import { readStudy, type Study } from '../../../host/tasks/study/plan.js';
 import { sumUp, type Summed } from '../../../host/tasks/study/results.js';
+import { NIGHTLY } from '../../optional.js';
 import { exactAnswers, generateTrace, modelStudy } from './model-studies.js';
 
 function studyOf(fields: object = {}): Study {
@@ -77,10 +78,15 @@ describe('the coverage of a paired difference', () => {
     return { mean: percent(hits.t), percentiles: [hits['t median'], hits['t p95'], hits.own].map(percent) };
   }
 
-  it.each(CASES)('is about 95 %, as the manual says: $name', (example) => {
+  it('is near 95 % with the default of 20 seeds', () => {
+    const { mean, percentiles } = coverage(CASES[3]!, 20);
+    expect(mean).toSatisfy((percent: number) => percent >= 92 && percent <= 98);
+    expect(Math.min(...percentiles)).toBeGreaterThanOrEqual(92);
+  });
+
+  it.each(CASES)('is about 95 %, as the manual says: $name', NIGHTLY, (example) => {
     const measured = SEEDS.map((seeds) => coverage(example, seeds));
     const means = measured.map(({ mean }) => mean);
-    console.log(`| ${example.name} | ${means.join(' | ')} |`, JSON.stringify(measured.map((m) => m.percentiles)));
     expect(Math.min(...means, ...measured.flatMap(({ percentiles }) => percentiles))).toBeGreaterThanOrEqual(90);
     const manual = readFileSync(new URL('../../../docs/reference/studies.md', import.meta.url), 'utf8');
     expect(manual.split('\n').filter((line) => line.startsWith(`| ${example.name} |`))).toEqual([
@@ -111,7 +117,6 @@ describe('the coverage of a paired difference', () => {
       // The count's error is minutes, and cancels.
       if (estimates['counted downtime']!.mean > 0) expect(downtime.high - downtime.low).toBeLessThan(60_000);
     }
-    console.log(seeds, isShared, hits);
     expect(hits).toBeGreaterThanOrEqual(90);
   });
 });

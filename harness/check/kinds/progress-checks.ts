@@ -9,20 +9,26 @@ export function progressChecks({ progress }: Scenario): Check[] {
   return progress === undefined ? [] : [{ name: 'progress', stage: 'service', judge, corruptions }];
 }
 
-function judge({ scenario, addedFaults, workload, recoveryFrom, isComplete }: FinishedRun): CheckResult {
+function judge(run: FinishedRun): CheckResult {
+  const { scenario, addedFaults, workload, recoveryFrom, isComplete } = run;
   const progress = checkProgress(scenario, addedFaults, workload, recoveryFrom, isComplete)!;
-  // The check applies to the period after the last fault. It is disabled if faults last until the end of the run, as
-  // they do in a replayed failure trace.
-  const isDisabled = progress.unjudged !== null && workload.quietSince >= scenario.until;
-  const entry = isDisabled
-    ? optional('progress', 'the faults last until the run ends')
-    : required('progress', progress.unjudged);
+  const waiver = progress.unjudged === null ? null : whyDisabled(run);
+  const entry = waiver === null ? required('progress', progress.unjudged) : optional('progress', waiver);
   return {
     violations: violationsOf(progress),
     coverage: [entry],
     hasDoubt: progress.unjudged !== null,
     details: { progress },
   };
+}
+
+/**
+ * The check applies to the period after the last fault. It is disabled if the scenario leaves no such period, as a replayed
+ * failure trace does.
+ */
+function whyDisabled({ scenario, result, workload }: FinishedRun): string | null {
+  if (result.ending === 'reached-mark') return 'the run stopped at the mark of stopAt, before a deadline';
+  return workload.quietSince >= scenario.until ? 'the faults last until the run ends' : null;
 }
 
 function corruptions(run: FinishedRun): Corruptions {

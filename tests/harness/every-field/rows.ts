@@ -161,6 +161,6 @@ export const ROWS_OF_PROGRAMS: Readonly<Record<string, string>> = {
 // oxfmt-ignore
 export const FIELDS_WITHOUT_DEMAND = [
   'name', 'summary', 'teaches', 'importedFrom', 'published', 'nodes', 'parts', 'groupSize', 'standby', 'zones', 'options', 'nodeOptions', 'state', 'bug',
-  'clients', 'script', 'survivable', 'continueAfterViolation', 'until', 'budget', 'history', 'latencyWindow', 'allowStuck',
+  'clients', 'script', 'survivable', 'continueAfterViolation', 'until', 'stopAt', 'budget', 'history', 'latencyWindow', 'allowStuck',
   'notChecked', 'expects', 'swarm.faultsMax', 'swarm.strategies.as-written',
 ];

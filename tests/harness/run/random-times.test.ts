@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { writtenOut } from '../../../analysis/diagnosis/shrink/explicit-plan.js';
-import { reproOf } from '../../../analysis/diagnosis/repro/repro.js';
+import { makeRepro } from '../../../analysis/diagnosis/repro/repro.js';
 import { ms } from '../../../engine/index.js';
 import { runScenario, withSettings, type Scenario } from '../../../harness/index.js';
 import { withPlan } from '../../../harness/run/plan.js';
@@ -46,7 +46,7 @@ describe('a distribution as the time of a fault', () => {
   it('is a plain time in the plans of a repro, and when steady periods are skipped', () => {
     const scenario = withFault({ at: EARLY, for: EARLY }, { until: '2s' });
     const run = runScenario(scenario, { seed: '3' });
-    const { plan, drawn } = writtenOut(scenario, reproOf({ scenario, seed: '3' }, {}, {}));
+    const { plan, drawn } = writtenOut(scenario, makeRepro(run, {}));
     const { at } = run.result.struckFaults[0]!;
     for (const one of [plan, drawn]) expect(injected(withPlan(scenario, one), 99).at).toBe(at);
     expect(skipSteady(scenario, { seed: '3' }).scenario.faults).toMatchObject([{ at }]);

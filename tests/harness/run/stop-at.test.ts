@@ -58,9 +58,13 @@ describe('stopAt', () => {
     expect(result.finalPhase!.answered).toBeGreaterThan(0);
   });
 
-  it('leaves a deadline after the mark undecided, and fails one before it', () => {
+  it('leaves a deadline after the mark unchecked, and fails one before it', () => {
     const runWith = (progress: string) => runScenario(raft({ ...CRASH, stopAt: NEW_LEADER, progress }), { seed: '1' });
-    expect(runWith('1s')).toMatchObject({ verdict: 'undecided', undecided: expect.stringContaining('deadline') });
+    const { verdict, coverage } = runWith('1s');
+    expect([verdict, coverage.find(({ check }) => check === 'progress')?.reason]).toEqual([
+      'ok',
+      expect.stringContaining('stopAt'),
+    ]);
     expect(runWith('50ms').violations).toMatchObject([{ property: 'progress' }]);
   });
 

@@ -62,3 +62,23 @@ it('is a usage error if no configuration is valid', async () => {
   place.write('typo.yaml', '{ name: a, scenarios: [abd/happy-path], set: { knots: 3 }, seeds: 2 }');
   expect(await place.refusal(['study', 'typo.yaml', '-w', '1'])).toContain('unknown key');
 });
+it('repeats the runs of a failed batch one by one, to find the seed', async () => {
+  const file = place.path(
+    place.write('batch.yaml', '{ name: a, scenarios: [abd/happy-path], outageAfter: 1s, seeds: 100 }'),
+  );
+  const pool = await sharedPool(() => {});
+  const batches: (readonly string[])[] = [];
+  const answer = async (seed: string) => {
+    if (seed === '60') throw new node.WorkerFailure('it broke', 0);
+    return { verdict: 'ok', digest: seed, values: {} };
+  };
+  const submit = (job: Parameters<Executor['submit']>[0]): Promise<unknown> => {
+    if (job.kind !== 'measure-seeds') return job.kind === 'measure' ? answer(job.seed) : pool.submit(job);
+    batches.push(job.seeds);
+    return Promise.all(job.seeds.map(answer));
+  };
+  const result = await node.runStudy(file, { executor: { concurrency: 1, submit: submit as Executor['submit'] } });
+  expect(batches).not.toEqual([]);
+  expect(result).toMatchObject({ failures: [{ seed: 60 }], scenarios: [{ runs: 99, failed: 1 }] });
+  expect(read('batch/runs.csv')).toMatch(/,59,"ok",,,,,,"59",.*\r\n.*,60,"failed".*\r\n.*,61,"ok",,,,,,"61",/);
+});

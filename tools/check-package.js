@@ -12,7 +12,7 @@ import { publint } from 'publint';
 import { formatMessage } from 'publint/utils';
 
 const ROOT = fileURLToPath(new URL('../', import.meta.url));
-const INSTALL_MEGABYTES_MAX = 40;
+const INSTALL_MEGABYTES_MAX = 44;
 const BLOCK_BYTES = 4096;
 /** The package has only ES modules. */
 const UNSUPPORTED_RESOLUTIONS = ['node10', 'node16-cjs'];

@@ -24,6 +24,11 @@ export function withDefinitionSite<Protocol extends Defined>(protocol: Protocol)
   return protocol;
 }
 
+/** Returns a protocol as it was defined, given that protocol or a copy of it. */
+export function definedProtocolOf<Protocol extends Defined>({ bugs }: Protocol): Protocol | undefined {
+  return calls.get(bugs)?.protocol as Protocol | undefined;
+}
+
 /** Returns the call that defined a protocol, or the protocol of which it is a copy. */
 export function definitionSiteOf({ bugs }: Defined): DefinitionSite | undefined {
   const call = calls.get(bugs);

@@ -122,6 +122,11 @@ export interface DiskHandlers<P> {
 interface ProtocolCore<P> {
   readonly name: string;
   /**
+   * The name of the built-in protocol of which this one is a variant. The visualizer then uses the original's figures and
+   * captions, and the setting `protocol` replaces the original in composed systems, experiments and `cap`.
+   */
+  readonly forkOf?: string;
+  /**
    * The kind of transport between nodes. `datagram` (the default) may lose, duplicate and reorder messages.
    * `connection` delivers messages in order and without gaps until the connection is reset, and reports each reset to
    * `onConnection`.

@@ -152,6 +152,8 @@ export interface TraceHeader {
   /** The scenario's file, if it is not in the catalogue. */
   readonly file?: string;
   readonly protocol: string;
+  /** The built-in protocol of which `protocol` is a fork. */
+  readonly forkOf?: string;
   readonly seed: string;
   readonly bug?: string;
   /** The settings given with `--set`. */
@@ -213,6 +215,8 @@ export interface TracePart {
   readonly name: string;
   /** The name of the part's protocol. */
   readonly protocol: string;
+  /** The built-in protocol of which that protocol is a fork. */
+  readonly forkOf?: string;
   /** The part's independent groups of nodes. Most parts have one, which has the name of the part. */
   readonly copies: readonly { readonly name: string; readonly nodes: readonly string[] }[];
   /** The names of the parts behind each connected port. */

@@ -48,6 +48,11 @@ export interface ExperimentContext {
   readonly settings: Readonly<Record<string, number>>;
   /** The parameters that were set. Each value is valid for its parameter. */
   readonly parameters?: Readonly<Record<string, ParameterValue>>;
+  /**
+   * Returns the protocol to run in place of one that the experiment uses. It is present only with `--set protocol=`, so
+   * write `context.protocolFor?.(raft) ?? raft`.
+   */
+  readonly protocolFor?: (usual: AnyProtocol) => AnyProtocol;
   /** Call this periodically with the completed fraction, from 0 to 1. */
   progress(done: number): void;
 }

@@ -1,4 +1,4 @@
-import { type RunResult, Simulation, type SimulationInput } from '../../engine/index.js';
+import { type AnyProtocol, type RunResult, Simulation, type SimulationInput } from '../../engine/index.js';
 import { Digest } from '../../engine/content/digest.js';
 import { meanInterval, studentT95 } from '../statistics.js';
 import type { ChartValue } from './chart.js';
@@ -11,6 +11,10 @@ import {
   type ExperimentReport,
   type ExperimentSetting,
 } from './experiment.js';
+import { isComposed } from '../../engine/layout/parts-of.js';
+import { simulationConfig } from '../run/run.js';
+import { withProtocols } from '../schema/replace-protocol.js';
+import type { Scenario } from '../schema/scenario.js';
 
 /** Declares a setting that is a number of runs or other samples. */
 export function sampleSize(size: number, summary: string): ExperimentSetting {
@@ -30,19 +34,36 @@ export class Bench {
   runs = 0;
   events = 0;
 
-  constructor(private readonly progress: ExperimentContext['progress'] = () => undefined) {}
+  constructor(protected readonly context: Pick<ExperimentContext, 'progress' | 'protocolFor'>) {}
+
+  /** Returns the protocol that runs in place of `usual`. They differ only with `--set protocol=`. */
+  protocolFor(usual: AnyProtocol): AnyProtocol {
+    return this.context.protocolFor?.(usual) ?? usual;
+  }
+
+  /** Returns the configuration of a scenario's run. A composed system can get another protocol only in this way. */
+  configOf(scenario: Scenario, seed: string): SimulationInput {
+    const { protocolFor } = this.context;
+    return simulationConfig(protocolFor === undefined ? scenario : withProtocols(scenario, protocolFor), { seed });
+  }
+
+  /** Creates a simulation, for a caller that runs and counts it itself. */
+  simulation(config: SimulationInput): Simulation {
+    const { protocol } = config;
+    return new Simulation(isComposed(protocol) ? config : { ...config, protocol: this.protocolFor(protocol) });
+  }
 
   /** Measures each case, and reports the fraction of the cases that is done. */
   map<Case, Row>(cases: readonly Case[], measure: (one: Case) => Row): Row[] {
     return cases.map((one, i) => {
       const row = measure(one);
-      this.progress((i + 1) / cases.length);
+      this.context.progress((i + 1) / cases.length);
       return row;
     });
   }
 
   run(config: SimulationInput): { readonly result: RunResult; readonly simulation: Simulation } {
-    const simulation = new Simulation(config);
+    const simulation = this.simulation(config);
     const result = simulation.run();
     this.count(result);
     if (result.ending !== 'finished') {
@@ -73,7 +94,7 @@ export function benchExperiment(experiment: BenchExperiment): Experiment {
   return defineExperiment({
     ...experiment,
     run(context) {
-      const bench = new Bench(context.progress);
+      const bench = new Bench(context);
       return { ...experiment.run(context, bench), ...bench.totals() };
     },
   });

@@ -8,6 +8,7 @@ import { makeScenario, type Scenario } from '../schema/scenario.js';
 import type { ScenarioInput } from '../schema/schema.js';
 import { withNodeProperties, wrapHandlers } from './node-properties.js';
 import { isScenario } from '../exported-scenarios.js';
+import { isSetProtocol } from '../schema/replace-protocol.js';
 
 /** One evaluation of the files that define a scenario's protocols. */
 export interface Evaluation {
@@ -45,7 +46,9 @@ export class ReloadedProtocols {
   ) {
     const samples = [evaluate().exported, evaluate().exported];
     for (const use of sharedProtocolsOf(scenario)) {
-      const find: FindProtocol = (exported) => protocolIn(exported, use);
+      // An exported scenario has the protocol that a setting has replaced, which may have the same name.
+      const isSet = isSetProtocol(scenario, use.protocol);
+      const find: FindProtocol = (exported) => protocolIn(isSet ? exported.filter(isProtocol) : exported, use);
       // A protocol from a package is the same object in every evaluation, and one that is not found is undefined in each.
       const [first, second] = samples.map(find);
       if (first !== second) this.finders.set(use.protocol, find);

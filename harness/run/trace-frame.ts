@@ -30,6 +30,7 @@ export function traceHeader(run: ScenarioRun, settings: Settings, level: TraceLe
     scenario: scenario.name,
     ...(scenario.file === undefined ? {} : { file: scenario.file }),
     protocol: scenario.protocol.name,
+    ...definedFields(scenario.protocol, ['forkOf']),
     seed: run.seed,
     ...(run.bug === undefined ? {} : { bug: run.bug }),
     settings,

@@ -14,6 +14,7 @@ export function traceLayout(scenario: Scenario, byzantine: readonly string[] = [
     return {
       name,
       protocol: protocol.name,
+      ...(protocol.forkOf !== undefined && { forkOf: protocol.forkOf }),
       copies: copies.map((copy) => ({ name: copy.name, nodes: withTwins(copy.nodes, byzantine) })),
       uses: Object.fromEntries(uses) as TracePart['uses'],
       ...(protocol.termName !== undefined && { termName: protocol.termName }),

@@ -10,6 +10,7 @@ import type { Problem } from '../fields/problems.js';
 import { NODES_MAX } from '../fields/schema-parts.js';
 import type { PartData, ScenarioData } from './schema.js';
 import { hasWorkload } from '../../engine/operations/has-workload.js';
+import { originalName } from '../../engine/protocol/original-name.js';
 
 type Configs = Readonly<Record<string, PartConfig>>;
 
@@ -46,7 +47,7 @@ export function composeParts(
   problems.push(...nameClashes(layout.parts), ...layout.parts.flatMap((part) => backendProblems(part, configs)));
   if (problems.length > 0) return { problems };
   const [folder] = scenarioName.split('/');
-  const isFiled = layout.parts.some(({ protocol }) => protocol.name === folder);
+  const isFiled = layout.parts.some(({ protocol }) => originalName(protocol) === folder);
   return { protocol: systemProtocol(isFiled ? folder! : SYSTEM, layout) };
 }
 

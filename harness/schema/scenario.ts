@@ -78,6 +78,12 @@ export interface Scenario extends ScenarioData {
    */
   readonly fixedOptions?: readonly string[];
   /**
+   * The protocols that settings have put in. The scenario's own files do not define them.
+   *
+   * @internal
+   */
+  readonly setProtocols?: readonly AnyProtocol[];
+  /**
    * The scenario that `withSettings` has changed. A claim that only the settings rule out is no mistake.
    *
    * @internal
@@ -243,7 +249,7 @@ export function makeScenario(
 
 function checkedScenario(
   asGiven: ScenarioInput,
-  parts: Pick<Scenario, 'protocol' | 'isBuiltIn' | 'session'> & Optional<ScenarioParts>,
+  parts: Pick<Scenario, 'protocol' | 'isBuiltIn' | 'session' | 'setProtocols'> & Optional<ScenarioParts>,
 ): Scenario {
   const { input: plain, session, problems: ofSession } = withoutSessionCode(upgradedFaults(asGiven), parts.session);
   const { data: input, problems: ofFiles } = withCheckFiles(plain, parts.codeFiles);
@@ -273,6 +279,7 @@ function checkedScenario(
     ...(session && { session }),
     file: parts.file,
     ...(parts.isBuiltIn === true && { isBuiltIn: true }),
+    ...(parts.setProtocols && { setProtocols: parts.setProtocols }),
     input,
   };
 }

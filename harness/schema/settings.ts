@@ -9,6 +9,10 @@ import { makeScenario, ScenarioError, type Scenario } from './scenario.js';
 import type { ScenarioInput } from './schema.js';
 import { nodesAfter } from './state/state-lines.js';
 import { withTargetPath } from '../../engine/faults/earlier-key.js';
+import { excerpt } from '../fields/problems.js';
+import { isProtocol } from './is-protocol.js';
+import { isProtocolSetting } from './protocol-settings.js';
+import { protocolsWith, protocolsWithPart } from './replace-protocol.js';
 
 /**
  * Overrides for a scenario, as given to `--set`. Each key is a dotted path such as `network.loss` or `faults.0.at`.
@@ -22,7 +26,7 @@ const MAPPINGS = ['network', 'clients', 'swarm', 'disk', 'clocks', 'check'];
 
 /**
  * Returns a copy of a scenario with the settings applied. The original is not changed. `swarm.options` does not vary
- * an option that a setting names.
+ * an option that a setting names. The value of `protocol` is a protocol object, and that of `parts.PART.protocol` may be.
  *
  * @throws ScenarioError if the result is not a valid scenario.
  * @throws UsageError if a path goes through a scalar or beyond the end of a list.
@@ -35,18 +39,48 @@ const MAPPINGS = ['network', 'clients', 'swarm', 'disk', 'clocks', 'check'];
  * larger.nodes; // => 7
  * ```
  */
-export function withSettings(scenario: Scenario, settings: Settings): Scenario {
-  if (Object.keys(settings).length === 0) return scenario;
+export function withSettings(written: Scenario, given: Readonly<Record<string, string | AnyProtocol>>): Scenario {
+  if (Object.keys(given).length === 0) return written;
+  const { scenario, settings } = withGivenProtocols(written, given);
   const fixedOptions = [...(scenario.fixedOptions ?? []), ...Object.keys(settings).flatMap(optionAt)];
   try {
     return {
       ...appliedWithLists(scenario, settings),
-      beforeSettings: scenario,
+      beforeSettings: written,
       ...(fixedOptions.length > 0 && { fixedOptions }),
     };
   } catch (error) {
     throw error instanceof UsageError ? withJsonHint(withPathHint(error, scenario, settings), settings) : error;
   }
+}
+
+/**
+ * Puts the protocol objects among the settings into a scenario, and returns the settings that remain. The scenario is
+ * not validated yet, because another setting may name an option that only the new protocol has.
+ */
+function withGivenProtocols(
+  written: Scenario,
+  given: Readonly<Record<string, string | AnyProtocol>>,
+): { readonly scenario: Scenario; readonly settings: Settings } {
+  let scenario = written;
+  const settings: [string, string][] = [];
+  for (const [path, value] of Object.entries(given)) {
+    if (!isProtocolSetting(path) || (path !== 'protocol' && typeof value === 'string')) {
+      settings.push([path, value as string]);
+      continue;
+    }
+    if (!isProtocol(value))
+      throw new UsageError(
+        'bad-setting',
+        `${path}: expected a protocol object, got ${excerpt(value)}`,
+        'import the protocol and pass it to withSettings; only a command can load it by its path or name',
+      );
+    const part = path.split('.')[1];
+    const protocols = part === undefined ? protocolsWith(scenario, value) : protocolsWithPart(scenario, part, value);
+    scenario = { ...scenario, ...protocols, setProtocols: [...(scenario.setProtocols ?? []), value] };
+    if (part !== undefined) settings.push([path, value.name]);
+  }
+  return { scenario, settings: Object.fromEntries(settings) };
 }
 
 /** Returns the option that a path sets, if any: `db/heartbeatMs` for `parts.db.options.heartbeatMs`. */

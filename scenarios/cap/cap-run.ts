@@ -113,7 +113,7 @@ export function capConfig(store: CapStore, nodes: number, seed: string, workload
     digest: 'header',
     nodes,
     options: store.options(nodes),
-    ...definedFields(store, ['bug']),
+    ...definedFields(store, ['bug', 'host']),
     seed,
     network: {
       latency: NODE_LATENCY,

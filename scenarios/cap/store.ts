@@ -1,4 +1,4 @@
-import type { AnyProtocol } from '../../engine/index.js';
+import type { AnyProtocol, HostServices } from '../../engine/index.js';
 import { abd } from '../../protocols/abd/protocol.js';
 import { multiPaxos } from '../../protocols/multi-paxos/protocol.js';
 import { primaryBackup } from '../../protocols/primary-backup/protocol.js';
@@ -17,6 +17,8 @@ export interface CapStore {
   readonly isDefault?: boolean;
   /** The planted bug to enable. */
   readonly bug?: string | undefined;
+  /** The services that stop a handler if it hangs, as that of a fork may. */
+  readonly host?: HostServices;
   /** Returns the protocol options for a cluster of the given size. */
   readonly options: (nodes: number) => Readonly<Record<string, unknown>>;
   /**

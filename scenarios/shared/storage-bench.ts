@@ -1,4 +1,4 @@
-import { ms, Simulation, type AnyProtocol, type NodeView, type ScriptedOperation } from '../../engine/index.js';
+import { ms, type Simulation, type AnyProtocol, type NodeView, type ScriptedOperation } from '../../engine/index.js';
 import { type Bench, Mean } from '../../harness/experiment/measure.js';
 import { hash32 } from '../../protocols/parts/hash.js';
 
@@ -41,7 +41,7 @@ export function runStore<P extends { volatile: { counters: object } }>(
   let before: Counters | undefined;
   const node = () => simulation.world.nodes[0] as unknown as NodeView<P>;
   const counters = () => (node().volatile as unknown as { counters: Counters }).counters;
-  const simulation: Simulation = new Simulation({
+  const simulation: Simulation = bench.simulation({
     // The storms check the invariants. Here they would take most of the time.
     protocol: { ...engine.protocol, invariants: [] },
     nodes: 1,

@@ -9,6 +9,7 @@ import type { Visit } from '../source/visit.js';
 import type { LeftView } from '../view/view-address.js';
 import type { ViewMode } from '../view/view-mode.js';
 import type { Content, ShownRun } from './content.js';
+import { settingFiles } from '../../harness/schema/protocol-settings.js';
 
 /**
  * Runs with more events than this are read-only, because the whole run is re-executed each time the user intervenes,
@@ -90,5 +91,6 @@ export class Screen {
 
 function isReplayable({ repro, own, readOnly, header, events }: PageRecord): boolean {
   if (readOnly !== undefined) return false;
-  return repro !== undefined && (header.file === undefined || own !== undefined) && events.length <= LIVE_EVENTS_MAX;
+  const isBuiltIn = header.file === undefined && settingFiles(header.settings).length === 0;
+  return repro !== undefined && (isBuiltIn || own !== undefined) && events.length <= LIVE_EVENTS_MAX;
 }

@@ -15,6 +15,8 @@ import { storePairOf } from '../../scenarios/cap/store-pair.js';
 import { pngOf } from '../widgets/svg-image.js';
 import { positionOf } from '../view/view-address.js';
 import { LESSON_ELEMENT_ID } from '../../analysis/report/embed/element-ids.js';
+import { originalInTrace } from '../../engine/protocol/original-name.js';
+import { settingFiles } from '../../harness/schema/protocol-settings.js';
 
 /** The items of the export menu, and the status of an export that goes on after the menu has closed. */
 export function ExportItems({ isOpen, close }: { readonly isOpen: boolean; readonly close: () => void }): JSX.Element {
@@ -135,7 +137,7 @@ function FileItems({ close }: { readonly close: () => void }): JSX.Element {
           <button type="button" onClick={() => save('repro.json', 'application/json', repro)}>
             .json <span>repro for the command line</span>
           </button>
-          {view.live === null && view.model.record.header.file !== undefined ? null : (
+          {!canExportTest(view) ? null : (
             <button type="button" onClick={() => save('test.ts', 'text/plain', testOf(repro))}>
               .test.ts <span>repro as a Vitest test</span>
             </button>
@@ -152,8 +154,14 @@ function exportsOf({ hasStates, parts, record }: RunModel): readonly RunExport[]
     ({ needsStates, needsParts, protocol }) =>
       (hasStates || needsStates !== true) &&
       (parts.length > 0 ? protocol === undefined : needsParts !== true) &&
-      (protocol ?? record.header.protocol) === record.header.protocol,
+      (protocol === undefined || protocol === originalInTrace(record.header)),
   );
+}
+
+/** A test imports a protocol that a setting names, and only the command knows the name of that export. */
+function canExportTest({ live, model }: ViewContext): boolean {
+  const { file, settings } = model.record.header;
+  return (live !== null || file === undefined) && settingFiles(settings).length === 0;
 }
 
 /** Returns the source of a Vitest test. It finds a user's scenario from the folder in which the command was run. */

@@ -33,6 +33,8 @@ interface Scope {
   /** Called by the bundled code of a user's scenario, which is appended to this script. */
   ownCode(modules: readonly OwnModule[], file: string): void;
   ownText(yaml: string, file: string, protocols: readonly ProtocolFile[]): void;
+  /** Registers the file of a protocol that a setting names. */
+  ownFork(modules: readonly OwnModule[], file: string): void;
   /** Registers a student's protocol. */
   ownProtocol(exercise: ExerciseSource, origin: Error, modules: readonly OwnModule[]): void;
   /** Called on every loop iteration in a student's protocol, with the loop's line number. */
@@ -66,6 +68,7 @@ scope.ownText = (yaml, file, protocols) => {
   const files = protocols.map(([, modules]) => modules);
   engineOf().register(readYamlScenario(yaml, file, protocolsIn(protocols)), () => evaluateFiles(files));
 };
+scope.ownFork = (modules, file) => engineOf().registerFork(file, () => evaluateFiles([modules]));
 let student: StudentCode | undefined;
 scope.ownProtocol = (...code) => (student = new StudentCode(...code));
 /** A check of determinism disables the global. */

@@ -63,6 +63,7 @@ import { differenceFromRepro } from '../../analysis/diagnosis/repro/saved-run-di
 import { needsCommand, readDroppedScenario } from './dropped-scenario.js';
 import { readShownTrace } from '../../harness/run/trace-frame.js';
 import { requireUnits } from '../../harness/schema/duration-units.js';
+import { SettingProtocols } from './setting-protocols.js';
 
 /** The run that results when the user intervenes, for example by crashing a node. */
 export interface ChangedRun {
@@ -121,6 +122,7 @@ export class LiveEngine {
   /** Scenarios loaded from user files. */
   private readonly own = new Map<string, Scenario>();
   private readonly evaluators = new WeakMap<Scenario, () => Evaluation>();
+  private readonly settingProtocols = new SettingProtocols();
   /** The most recently read history. */
   private history: DroppedHistory | null = null;
 
@@ -192,7 +194,8 @@ export class LiveEngine {
     switch (fileKind(file, text)) {
       case 'trace': {
         const trace = readShownTrace(text.split('\n'));
-        return ofTrace(trace, trace.header.file === undefined || this.own.has(trace.header.scenario));
+        const hasScenario = trace.header.file === undefined || this.own.has(trace.header.scenario);
+        return ofTrace(trace, hasScenario && this.settingProtocols.missingFile(trace.header.settings) === undefined);
       }
       case 'repro':
         this.requireScenario(readRepro(text, file), file);
@@ -235,6 +238,11 @@ export class LiveEngine {
   register(scenario: Scenario, evaluate?: () => Evaluation): void {
     if (evaluate !== undefined) this.evaluators.set(scenario, evaluate);
     this.own.set(scenario.name, scenario);
+  }
+
+  /** Registers the file of a protocol that a setting names. */
+  registerFork(file: string, evaluate: () => Evaluation): void {
+    this.settingProtocols.register(file, evaluate);
   }
 
   /** Registers the goals' scenarios with a student's protocol. */
@@ -363,7 +371,10 @@ export class LiveEngine {
   }
 
   /** @throws UsageError if a repro's scenario is in a file that this page does not have */
-  private requireScenario({ scenario, file }: Repro, toOpen = file): void {
+  private requireScenario({ scenario, file, settings }: Repro, toOpen = file): void {
+    const missing = this.settingProtocols.missingFile(settings);
+    if (missing !== undefined)
+      throw needsCommand(`this page does not contain the protocol ${missing}`, toOpen ?? scenario);
     if (file === undefined || this.own.has(scenario) || this.own.has(presentGoalName(scenario))) return;
     if (catalogueWhere(({ name }) => name === scenario).length > 0) return;
     throw needsCommand(`this page does not contain ${file}, which defines the scenario ${scenario}`, toOpen!);
@@ -375,8 +386,10 @@ export class LiveEngine {
     const own = this.own.get(repro.scenario) ?? this.own.get(presentGoalName(repro.scenario));
     const known = own ?? scenarioNamed(repro.scenario);
     if (known.kind === 'experiment') throw new Error(`${known.name} is an experiment; run it from the command line`);
-    const shared = withSettings(own === undefined ? asBuiltIn(known) : known, fieldSettings(repro.settings));
-    const evaluate = hasModulesPerNode(repro.settings) ? this.evaluators.get(known) : undefined;
+    const settings = this.settingProtocols.loaded(fieldSettings(repro.settings));
+    const shared = withSettings(own === undefined ? asBuiltIn(known) : known, settings);
+    const evaluate =
+      hasModulesPerNode(repro.settings) && this.settingProtocols.evaluator(repro.settings, this.evaluators.get(known));
     const scenario = scenarioOf(evaluate ? new ReloadedProtocols(shared, evaluate).perNode() : shared, repro);
     return { scenario, repro };
   }

@@ -4,6 +4,7 @@
  */
 import { viewLoaders } from 'virtual:view-loaders';
 import type { RunRecord } from '../../engine/index.js';
+import { originalInTrace } from '../../engine/protocol/original-name.js';
 
 export const figures = new Map<string, unknown>();
 export const overviews = new Map<string, unknown>();
@@ -11,7 +12,7 @@ export const narrations = new Map<string, unknown>();
 
 /** Loads the figures and narrations that a run needs. It must finish before the run is shown. */
 export async function loadProtocolViews({ header }: Pick<RunRecord, 'header'>): Promise<void> {
-  const names = [header.protocol, ...(header.layout?.parts ?? []).map(({ protocol }) => protocol)];
+  const names = [header, ...(header.layout?.parts ?? [])].map(originalInTrace);
   await Promise.all(
     names.map(async (name) => {
       const views = await viewLoaders.get(name)?.();

@@ -29,6 +29,7 @@ export const listShape = z.object({
       default: z.unknown(),
       valid: z.string().describe('A description of the valid values'),
     }),
+    marks: strings.describe('The names of the events that the protocol records'),
     ports: listOf(
       named.extend({
         optional: z.boolean(),

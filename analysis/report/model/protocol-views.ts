@@ -11,25 +11,29 @@ import type { Narration } from '../../../protocols/parts/narration.js';
 import { isRequestOrReply, type MessageLeg } from './messages.js';
 import type { ClusterImage, NodeImage } from './node-states.js';
 import type { RunModel } from './run-model.js';
+import { originalInTrace } from '../../../engine/protocol/original-name.js';
 
 /** Nodes that run one protocol together: a copy of a part, or all nodes of a run without parts. */
 export interface NodeGroup {
   /** The names of the part and of the copy. They are null in a run without parts. */
   readonly part: string | null;
   readonly name: string | null;
+  /** The protocol whose figure and narration apply. For a fork, that is its original. */
   readonly protocol: string;
   readonly nodes: readonly string[];
 }
 
 export function nodeGroups({ parts, nodes, record }: RunModel): readonly NodeGroup[] {
-  if (parts.length === 0) return [{ part: null, name: null, protocol: record.header.protocol, nodes }];
-  return parts.flatMap(({ name: part, protocol, copies }) => copies.map((copy) => ({ ...copy, part, protocol })));
+  if (parts.length === 0) return [{ part: null, name: null, protocol: originalInTrace(record.header), nodes }];
+  return parts.flatMap((part) =>
+    part.copies.map((copy) => ({ ...copy, part: part.name, protocol: originalInTrace(part) })),
+  );
 }
 
 /** Returns the protocol of a node, and the nodes with which it runs that protocol. */
 export function groupOf({ copies, nodes, record }: RunModel, node: string): Pick<NodeGroup, 'protocol' | 'nodes'> {
   const copy = copies.get(node);
-  return copy ? { protocol: copy.part.protocol, nodes: copy.nodes } : { protocol: record.header.protocol, nodes };
+  return { protocol: originalInTrace(copy?.part ?? record.header), nodes: copy?.nodes ?? nodes };
 }
 
 /** The shape of a protocol that is known only from a trace. */

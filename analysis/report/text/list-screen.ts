@@ -57,7 +57,7 @@ export function overviewScreen({ protocols, scenarios, experiments }: CatalogueO
     '',
     `${protocols.length} protocols, ${scenarios} scenarios, ${experiments} experiments and ${planted} planted bugs`,
     row('splitbrain run raft', 'run one of a protocol’s scenarios'),
-    row('splitbrain list raft', 'its scenarios, options and planted bugs'),
+    row('splitbrain list raft', 'its scenarios, options, marks and planted bugs'),
     row('splitbrain list bug', 'all planted bugs: deliberate mistakes that --bug enables'),
     row('splitbrain list models', 'the models and levels for `splitbrain check`'),
   ].join('\n');
@@ -89,6 +89,7 @@ function details(listing: Listing, text: string, judges: Listing['models'], term
     ),
     ...settingLines(listing, terminal),
     ...optionLines(listing, text, terminal),
+    ...markLines(listing, text, terminal),
     ...portLines(listing, text, terminal),
     ...plantedBugs(listing, terminal),
     ...section('Models and levels', 'splitbrain check FILE --model NAME --consistency NAME', checks, terminal),
@@ -122,6 +123,15 @@ function optionLines({ protocols }: Listing, text: string, terminal: Terminal): 
   const rows = options.map((one) => [one.name, `${one.valid}; default: ${JSON.stringify(one.default)}`] as const);
   const usage = `--set ${ports === undefined ? '' : 'parts.PART.'}options.NAME=VALUE`;
   return section(`Options of ${name}`, usage, rows, terminal);
+}
+
+/** Lists a protocol's marks if the search term is exactly the protocol's name. */
+function markLines({ protocols }: Listing, text: string, terminal: Terminal): string[] {
+  const { name, marks = [] } = protocols.find((protocol) => protocol.name === text.toLowerCase()) ?? {};
+  if (marks.length === 0) return [];
+  const { paint } = terminal;
+  const title = paint('bold', `Marks of ${name}`) + paint('dim', '   { mark: NAME } in when, properties and timeUntil');
+  return [title, ...linesOf(marks.join(', '), widthOf(terminal) - 2).map((line) => `  ${line}`), ''];
 }
 
 /** Lists a protocol's ports if the search term is exactly the protocol's name. */

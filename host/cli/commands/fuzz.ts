@@ -43,6 +43,7 @@ import { MATRIX_HELP, writeMatrix } from '../write-matrix.js';
 import type { Settings } from '../../../harness/index.js';
 import { ignoreInterrupted } from '../../workers/pool/interruption.js';
 import { jsonOutput } from '../json-output.js';
+import { settingFiles } from '../../../harness/schema/protocol-settings.js';
 
 /** The report of a longer run takes a while, so its violation is printed first. */
 const QUICK_REPORT_EVENTS_MAX = 10_000;
@@ -130,11 +131,12 @@ Examples:
 }
 
 async function watchFuzz(target: string, flags: FuzzFlags, context: CommandContext): Promise<ExitCode> {
-  if (!existsSync(target))
+  const [file] = existsSync(target) ? [target] : settingFiles(flags.set);
+  if (file === undefined)
     throw new UsageError('option', `--watch needs a scenario file, but there is no file named ${target}`);
   const { watch } = await import('../watch.js');
   const failedSeeds: string[] = [];
-  await watch(target, context, (round) => runFuzz(target, flags, round, failedSeeds));
+  await watch(file, context, (round) => runFuzz(target, flags, round, failedSeeds));
   return EXIT.interrupted;
 }
 

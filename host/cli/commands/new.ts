@@ -18,6 +18,7 @@ const NAME = /^[a-z][a-z0-9]*(-[a-z0-9]+)*$/;
 const EXAMPLES = `
 Example:
   splitbrain new my-register && splitbrain fuzz my-register/scenario.ts
+  splitbrain new my-raft --from raft       a copy of a built-in protocol's source, to change one rule
   splitbrain new program my-service        an ordinary HTTP service with a bug to find, in my-service/
   splitbrain new program bank --postgres   two servers and PostgreSQL, with a lost update
   splitbrain new program ids --go          a Go node with a race between goroutines
@@ -72,6 +73,9 @@ export function addNew(program: Command, { terminal }: CommandContext, done: (co
       'name of the new folder, in lower case with hyphens (e.g. my-protocol); or `program`, `library`, `lesson` or `exercise`',
     )
     .argument('[what]', 'after `program`, `library` or `lesson`: its name; after `exercise`: a built-in exercise')
+    .addOption(
+      new Option('--from <protocol>', 'start from the source of a built-in protocol').conflicts(Object.keys(FLAG_USES)),
+    )
     .option('--postgres', 'after `program`: a service that keeps its state in PostgreSQL')
     .addOption(
       new Option(
@@ -88,9 +92,9 @@ export function addNew(program: Command, { terminal }: CommandContext, done: (co
       ]),
     )
     .addHelpText('after', EXAMPLES)
-    .action(async (name: string, what: string | undefined, flags: object) => {
+    .action(async (name: string, what: string | undefined, { from, ...flags }: { readonly from?: string }) => {
       const [flag] = Object.keys(flags) as Flag[];
-      await create(name, what, flag, terminal);
+      await (from === undefined ? create(name, what, flag, terminal) : newFork(name, what, from, terminal));
       done(EXIT.ok);
     });
 }
@@ -132,6 +136,28 @@ function newProtocol(name: string, ignored: string | undefined, terminal: Termin
   terminal.out(
     `To see a failure, move the value from durable to volatile state in ${name}/protocol.ts and fuzz again.`,
   );
+}
+
+async function newFork(name: string, extra: string | undefined, from: string, terminal: Terminal): Promise<void> {
+  if (extra !== undefined)
+    throw new UsageError(
+      'option',
+      `--from takes one name, that of the new protocol, but got ${name} and ${extra}`,
+      'e.g. splitbrain new my-raft --from raft',
+    );
+  checkName(name, name, 'a protocol');
+  const { protocolNamed } = await import('../../../harness/built-in-protocols.js');
+  const { folderNamed } = await import('../../../scenarios/folder-named.js');
+  const { builtInScenario } = await import('../../input/loading/choose-scenario.js');
+  const { newForkFiles } = await import('../templates/new-fork.js');
+  const original = protocolNamed(folderNamed(from) ?? from).name;
+  const files = Object.entries(newForkFiles({ name, original, scenario: await builtInScenario(original, 'fuzz') }));
+  for (const [file, content] of files) writeOutput(joinPath(name, file), [content], { ifTaken: 'refuse' });
+  terminal.out(`wrote ${files.length} files to ${name}/, a fork of ${original}; start with ${name}/README.md
+
+Next, change a rule, and run the original's scenarios on your copy:
+  npx splitbrain run ${await builtInScenario(original, 'run')} --set protocol=./${name}/protocol.ts
+  npx splitbrain fuzz ${name}/scenario.ts`);
 }
 
 function newProgram(name: string, template: ProgramTemplate, terminal: Terminal): void {

@@ -1,9 +1,14 @@
 /** Makes a folder's files ES modules even if the enclosing project is CommonJS, which is the default of `npm init`. */
 export const MODULE_PACKAGE = '{ "private": true, "type": "module" }\n';
 
+/** Turns a name with hyphens into an identifier: `my-raft` gives `myRaft`. */
+export function camelCase(name: string): string {
+  return name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+}
+
 /** Returns the files of a new protocol: a register stored on one node. It is small, correct, and easy to break. */
 export function newProtocolFiles(name: string): Readonly<Record<string, string>> {
-  const camel = name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+  const camel = camelCase(name);
   const shape = camel[0]!.toUpperCase() + camel.slice(1);
   return {
     'protocol.ts': protocolFile(name, camel, shape),

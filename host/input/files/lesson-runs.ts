@@ -10,11 +10,13 @@ import { runScript } from '../../../harness/script/run-script.js';
 import type { Lesson } from '../../../teaching/reader/lesson.js';
 import { loadScenario } from '../loading/load.js';
 import { loadOnce, loadScenarioOf } from '../loading/loaded-scenarios.js';
-import { ownProgram } from '../loading/own-program.js';
+import { programOfRun } from '../loading/own-program.js';
 import { isScript, readText, shown, storedPath } from './files.js';
 import { isReplayed } from './is-replayed.js';
 import { withLocatedScenario } from './scenario-location.js';
 import { protocolOfScript } from './script-file.js';
+import { settingFiles } from '../../../harness/schema/protocol-settings.js';
+import type { Settings } from '../../../harness/index.js';
 
 /** The runs of the user's files that a lesson names. */
 export interface LessonRuns {
@@ -45,20 +47,24 @@ export async function lessonRuns({ steps }: Lesson, lessonFile: string): Promise
     const file = resolve(dirname(lessonFile), name);
     if (!existsSync(file))
       fail('expected a scenario, a script or a repro beside the lesson, but there is no such file');
-    const { repro, source } = await runOf(file);
+    const { repro, source, settings } = await runOf(file);
     runs[name] = repro;
+    const program =
+      programOfRun(source, settings) ?? fail('a browser cannot run this scenario, because it needs other packages');
+    if (program !== '') programs.add(program);
     if (source === undefined) continue;
     const scenario = await loadOnce(source, {}, loadScenario);
     if ((scenarios.get(scenario.name) ?? scenario).file !== scenario.file)
       fail(`another file of the lesson also has a scenario named ${scenario.name}; rename one of them`);
     scenarios.set(scenario.name, scenario);
-    programs.add(ownProgram(source) ?? fail('a browser cannot run this scenario, because it needs other packages'));
   }
   return { runs, scenarios, own: [...programs].join('\n') };
 }
 
 /** Returns the repro of a file's run, and the file of its scenario unless that is built in. */
-async function runOf(file: string): Promise<{ readonly repro: string; readonly source: string | undefined }> {
+async function runOf(
+  file: string,
+): Promise<{ readonly repro: string; readonly source: string | undefined; readonly settings?: Settings | undefined }> {
   const text = readText(file);
   if (isScript(file)) {
     const protocolNamed = await protocolOfScript(text, file, loadScenario);
@@ -69,8 +75,12 @@ async function runOf(file: string): Promise<{ readonly repro: string; readonly s
   }
   if (isReplayed(file)) {
     const repro = withLocatedScenario(readRepro(text, shown(file)), file);
-    if (repro.file !== undefined) await loadScenarioOf(repro, loadScenario);
-    return { repro: reproText(repro), source: repro.file === undefined ? undefined : storedPath(repro.file) };
+    if (repro.file !== undefined || settingFiles(repro.settings).length > 0) await loadScenarioOf(repro, loadScenario);
+    return {
+      repro: reproText(repro),
+      source: repro.file === undefined ? undefined : storedPath(repro.file),
+      settings: repro.settings,
+    };
   }
   const loaded = await loadOnce(file, {}, loadScenario);
   const repro = {

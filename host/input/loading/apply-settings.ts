@@ -8,16 +8,17 @@ import { isCodeFile } from '../files/files.js';
 import { loadCheckFiles } from './check-code.js';
 import { checkPermittedSetting } from './permitted-code.js';
 import { rememberSourceMap } from './user-sources.js';
+import { settingProtocols } from './setting-protocols.js';
 
 /**
- * Like `withSettings`, but also applies the setting `modules`, which needs the scenario's files.
+ * Like `withSettings`, but also loads the files that the settings name, and applies the setting `modules`.
  *
  * @throws UsageError if a setting is invalid, or the files cannot be loaded once for each node
  */
 export async function applySettings(written: Scenario, settings: Settings): Promise<Scenario> {
   noteAppliedSettings(settings);
   for (const path of Object.keys(settings)) checkPermittedSetting(path);
-  const scenario = withSettings(await withFilesOf(settings, written), fieldSettings(settings));
+  const scenario = await withLoadedSettings(written, fieldSettings(settings));
   if (!hasModulesPerNode(settings)) return scenario;
   const { reloaded, notChecked } = await (await import('./reload-modules.js')).reloadModules(scenario);
   if (reloaded !== undefined) {
@@ -26,6 +27,11 @@ export async function applySettings(written: Scenario, settings: Settings): Prom
   }
   if (notChecked === undefined) return scenario;
   throw new UsageError('bad-setting', `cannot apply modules=per-node: ${notChecked}`);
+}
+
+/** Like `withSettings`, but also loads the protocols and checks that the settings name. */
+export async function withLoadedSettings(written: Scenario, settings: Settings): Promise<Scenario> {
+  return withSettings(await withFilesOf(settings, written), { ...settings, ...(await settingProtocols(settings)) });
 }
 
 /** Loads the file in a setting such as `check.model=./bank.ts`. As in the scenario, its path is relative to that. */

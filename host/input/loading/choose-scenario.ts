@@ -44,7 +44,12 @@ export async function chooseScenario(target: string, use: ScenarioUse, bug?: str
   if (own !== undefined) return own;
   // A bug's scenario relies on its timing, which exploration discards, and often has no requests.
   const exposing = use === 'explore' ? undefined : await scenarioForBug(folder, bug);
-  return exposing ?? preferredScenario(await entriesOf(folder), PREFERENCES[use]);
+  return exposing ?? builtInScenario(folder, use);
+}
+
+/** Returns the scenario in a folder of the catalogue that suits a use best. */
+export async function builtInScenario(folder: string, use: ScenarioUse): Promise<string> {
+  return preferredScenario(await entriesOf(folder), PREFERENCES[use]);
 }
 
 async function entriesOf(folder: string): Promise<readonly (Definition | Experiment)[]> {

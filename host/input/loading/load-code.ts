@@ -41,8 +41,10 @@ const EXPORT = /(^|[;}]|\*\/)\s*export\b|\bexports\b/m;
  * @throws UsageError if the file cannot be loaded, or does not export exactly one scenario
  */
 export async function loadCode(file: string, load?: LoadExports): Promise<Scenario | Experiment> {
-  const [, scenario, { [ANSWER_EXPORT]: answer }] = await exportedScenario(file, load);
-  if (scenario.kind !== 'scenario') return scenario;
+  const [, found, { [ANSWER_EXPORT]: answer }] = await exportedScenario(file, load);
+  if (found.kind !== 'scenario') return found;
+  // The file defines its protocols, even if it has put them in with `withSettings`.
+  const { setProtocols: _, ...scenario } = found;
   // A caller with its own loader has changed the code, which a second evaluation would not reflect.
   if (typeof answer !== 'string' || load !== undefined) return { ...scenario, file: shown(file) };
   const { modules, external } = await prepareModules([resolve(file, '..', answer)], importer({ isCached: false }));

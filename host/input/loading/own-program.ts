@@ -3,11 +3,13 @@ import { dirname, resolve } from 'node:path';
 import { createJiti } from 'jiti';
 import { asFunction } from '../../../harness/instances/instrument.js';
 import { ANSWER_EXPORT } from '../../../teaching/exercises/own-instances.js';
-import { isScript, isYaml, readText, shown } from '../files/files.js';
+import { isScript, isYaml, readText, shown, storedPath } from '../files/files.js';
 import { likeTsc } from './like-tsc.js';
 import { compileModules, hookedFunction } from './own-modules.js';
 import { yamlOfScript } from '../files/script-file.js';
 import { checkFilesIn, protocolFilesIn } from './yaml-protocols.js';
+import { settingFiles } from '../../../harness/schema/protocol-settings.js';
+import type { Settings } from '../../../harness/index.js';
 
 /** The modules that the visualizer provides to a user's code. */
 const OURS = /^splitbrain(\/(engine|checkers|scenarios|fuzz|exercises|protocols\/[\w-]+))?$/;
@@ -36,6 +38,20 @@ export function ownProgram(file: string): string | undefined {
   if (protocols.some(({ modules }) => modules === undefined)) return undefined;
   const entries = protocols.map(({ written, modules }) => `[${JSON.stringify(written)}, ${modules!}]`);
   return `ownText(${JSON.stringify(yaml)}, ${name}, [${entries.join(',\n')}]);`;
+}
+
+/**
+ * Like `ownProgram`, but also registers the protocols whose files the settings name.
+ *
+ * @param file undefined for a built-in scenario
+ */
+export function programOfRun(file: string | undefined, settings: Settings | undefined): string | undefined {
+  const calls = settingFiles(settings).map((path) => {
+    const modules = bundled(resolve(storedPath(path)));
+    return modules && `ownFork(${modules}, ${JSON.stringify(path)});`;
+  });
+  if (file !== undefined) calls.push(ownProgram(file));
+  return calls.includes(undefined) ? undefined : calls.join('\n');
 }
 
 /** Returns the source of a list of modules: the file, followed by its imports. */

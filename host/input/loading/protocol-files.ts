@@ -9,6 +9,7 @@ import { isYaml, readText, textIfReadable } from '../files/files.js';
 import { PACKAGE_ROOT } from '../../../base/node/package-root.js';
 import { sourceTexts } from './code-version.js';
 import { isCode } from './load.js';
+import { isSetProtocol } from '../../../harness/schema/replace-protocol.js';
 
 const BUILT_IN_FOLDERS = ['dist', 'protocols', 'scenarios'].map((folder) => join(PACKAGE_ROOT, folder, sep));
 const HANDLERS = ['onStart', 'onMessage', 'onTimer', 'onRequest', 'onAnyRequest', 'onResult', 'onDisk', 'onConnection'];
@@ -23,8 +24,15 @@ export function isBuiltInProtocol(protocol: AnyProtocol): boolean {
 }
 
 /** Returns the files whose evaluation defines some protocols of a scenario, as far as they are known. */
-export async function protocolFilesOf({ file }: Scenario, protocols: readonly AnyProtocol[]): Promise<string[]> {
-  if (file === undefined || !existsSync(file)) return protocols.flatMap((protocol) => definingFile(protocol) ?? []);
+export async function protocolFilesOf(scenario: Scenario, protocols: readonly AnyProtocol[]): Promise<string[]> {
+  const { file } = scenario;
+  const hasFile = file !== undefined && existsSync(file);
+  const others = protocols.filter((protocol) => !hasFile || isSetProtocol(scenario, protocol));
+  const own = hasFile && others.length < protocols.length ? await filesOfScenario(file) : [];
+  return [...own, ...others.flatMap((protocol) => definingFile(protocol) ?? [])];
+}
+
+async function filesOfScenario(file: string): Promise<string[]> {
   if (isCode(file)) return [resolve(file)];
   if (!isYaml(file)) return [];
   const { protocolFilesIn } = await import('./yaml-protocols.js');

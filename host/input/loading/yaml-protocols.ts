@@ -22,7 +22,7 @@ export async function yamlProtocols(text: string, base: string, load?: LoadExpor
   const loaded = new Map<string, AnyProtocol | UsageError>();
   for (const written of protocolFilesIn(text)) {
     try {
-      loaded.set(written, await exportedProtocol(shown(resolve(base, '..', written)), load));
+      loaded.set(written, (await protocolExport(shown(resolve(base, '..', written)), load)).protocol);
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       loaded.set(written, error);
@@ -32,8 +32,8 @@ export async function yamlProtocols(text: string, base: string, load?: LoadExpor
     if (isCodeFile(name) && !loaded.has(name))
       throw new UsageError(
         'unknown-protocol',
-        `a setting cannot load the file ${name}`,
-        'name it in the scenario file',
+        `the file ${name} has not been loaded`,
+        'import its protocol and pass that to withSettings',
       );
     const found = loaded.get(name) ?? protocolNamed(name);
     if (found instanceof UsageError) throw found;
@@ -67,10 +67,19 @@ function ownersIn(text: string): Fields[] {
   return [content, ...(Object.values(content?.parts ?? {}) as Fields[])];
 }
 
-async function exportedProtocol(file: string, load: LoadExports | undefined): Promise<AnyProtocol> {
+/**
+ * Returns the protocol of a file, and the name of its export. It has none if only a scenario of the file uses it.
+ *
+ * @throws UsageError if the file cannot be loaded, or does not have exactly one protocol
+ */
+export async function protocolExport(
+  file: string,
+  load?: LoadExports,
+): Promise<{ readonly protocol: AnyProtocol; readonly name: string | undefined }> {
   const exported = await (await import('./load-code.js')).loadScenarioFile(file, load);
   const [first, ...others] = exportsOfKind(exported, isProtocol, ({ protocol }) => protocol);
-  if (first !== undefined && others.length === 0) return first;
+  if (first !== undefined && others.length === 0)
+    return { protocol: first, name: Object.keys(exported).find((name) => exported[name] === first) };
   if (first === undefined)
     throw new UsageError(
       'scenario-code',

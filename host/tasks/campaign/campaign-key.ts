@@ -7,6 +7,7 @@ import type { Settings } from '../../../harness/index.js';
 import type { SignedFailure } from '../../../analysis/diagnosis/causes/signature.js';
 import { secretMask, terminalMask } from '../../workers/secret-settings.js';
 import { namePart } from './repro-files.js';
+import { settingFiles } from '../../../harness/schema/protocol-settings.js';
 
 /** These are too few to confirm a guess of a long value. */
 const CHECKSUM_DIGITS = 4;
@@ -17,7 +18,7 @@ export interface CampaignKey {
   readonly version: string;
   /** The scenario's name or path, as the user gave it. */
   readonly scenario: string;
-  /** A hash of the scenario's source files, if it is not from the catalogue. See `codeVersion`. */
+  /** A hash of the scenario's source files and of the protocols in the settings, if there are any. See `codeVersion`. */
   readonly code?: string;
   /** The number of the rules by which the seeds ran. */
   readonly runtimeVersion: number;
@@ -42,7 +43,8 @@ export function campaignKey(
   programs: readonly string[] = [],
 ): CampaignKey {
   // Catalogue names have no file extension.
-  const code = extname(target) === '' ? undefined : codeVersion(target, programs);
+  const [first, ...others] = [...(extname(target) === '' ? [] : [target, ...programs]), ...settingFiles(set)];
+  const code = first === undefined ? undefined : codeVersion(first, others);
   return {
     version: VERSION,
     runtimeVersion: RUNTIME_VERSION,
@@ -77,11 +79,14 @@ export function shardText({ shard, of }: Shard): string {
  */
 export function differenceFrom(wanted: CampaignKey, found: CampaignKey): string | null {
   const { scenario, version, code, bug, seed, shard } = found;
-  const isSameCode = code !== undefined && code === wanted.code;
+  const isSameCode = extname(scenario) !== '' && code !== undefined && code === wanted.code;
   if (scenario !== wanted.scenario && !isSameCode) return `is a campaign for ${scenario}, not ${wanted.scenario}`;
   if (!haveSameRules(wanted, found))
     return `was written by splitbrain ${version}, whose rules differ from those of ${wanted.version}`;
-  if (code !== wanted.code) return `was written before a change to ${wanted.scenario} or a file that it imports`;
+  const files = settingFiles(wanted.settings);
+  // The settings choose some of the files, so a difference in them is the better explanation.
+  if (code !== wanted.code && files.join() === settingFiles(found.settings).join())
+    return `was written before a change to ${[wanted.scenario, ...files].join(', ')} or a file that it imports`;
   if (bug !== wanted.bug) return `has ${bugText(bug)}, but ${bugText(wanted.bug)} was expected`;
   const [foundSettings, wantedSettings] = [settingsText(found), settingsText(wanted)];
   if (foundSettings !== wantedSettings) return `has ${foundSettings} instead of ${wantedSettings}`;

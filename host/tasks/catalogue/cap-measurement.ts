@@ -13,6 +13,7 @@ import { CUTS, type CutName } from '../../../scenarios/cap/cuts.js';
 import { capProtocols, type CapProtocol } from '../../../scenarios/cap/protocols.js';
 import { capStores, type CapStore } from '../../../scenarios/cap/store.js';
 import type { Executor } from '../../workers/pool/executor.js';
+import { definedFields } from '../../../base/maps.js';
 
 /** The measurements of one subject in one configuration, which arrive one job at a time. */
 export interface Measurement {
@@ -29,6 +30,12 @@ export interface Measurement {
   report(): CapReport;
 }
 
+/** The planted bug to enable in a store, and the name or the file of a protocol to put in its place. */
+export interface StoreChanges {
+  readonly bug?: string | undefined;
+  readonly protocol?: string | undefined;
+}
+
 export class StoreMeasurement implements Measurement {
   readonly name: string;
   readonly isDefault: boolean;
@@ -39,33 +46,37 @@ export class StoreMeasurement implements Measurement {
   constructor(
     private readonly index: number,
     private readonly seeds: readonly string[],
-    private readonly bug: string | undefined,
+    private readonly changes: StoreChanges,
     private readonly executor: Executor,
   ) {
     const store = capStores[index]!;
     const own = capStores.filter(({ protocol }) => protocol === store.protocol);
     const bugs = Object.keys(store.protocol.bugs);
-    if (bug !== undefined && !bugs.includes(bug))
+    const { bug, protocol } = changes;
+    // A fork may have further bugs.
+    if (bug !== undefined && protocol === undefined && !bugs.includes(bug))
       throw new UsageError(
         'unknown-bug',
         `${store.protocol.name} has no planted bug ${JSON.stringify(bug)}`,
         nearest(bug, bugs),
       );
-    this.store = bug === undefined ? store : { ...store, configuration: `${store.configuration}, bug=${bug}` };
+    const words = Object.entries(definedFields({ protocol, bug })).map((pair) => pair.join('='));
+    this.store = { ...store, configuration: [store.configuration, ...words].join(', ') };
     this.name = store.protocol.name;
     this.isDefault = store === (own.find(({ isDefault }) => isDefault === true) ?? own[0]);
   }
 
   classJobs(): CapJob[] {
-    const { index: store, seeds, bug, executor } = this;
+    const { index: store, seeds, changes, executor } = this;
     return CUTS.map(
-      (cut) => async () => this.cuts.set(cut, await executor.submit({ kind: 'cap-cut', store, bug, cut, seeds })),
+      (cut) => async () =>
+        this.cuts.set(cut, await executor.submit({ kind: 'cap-cut', store, ...changes, cut, seeds })),
     );
   }
 
   costsJobs(): CapJob[] {
-    const { index: store, seeds, bug, executor } = this;
-    return [async () => (this.costs = await executor.submit({ kind: 'cap-costs', store, bug, seeds }))];
+    const { index: store, seeds, changes, executor } = this;
+    return [async () => (this.costs = await executor.submit({ kind: 'cap-costs', store, ...changes, seeds }))];
   }
 
   get isRefuted(): boolean {

@@ -17,7 +17,7 @@ import { ScenarioMeasurement, StoreMeasurement, type Measurement } from './cap-m
 const CONTROL = 'control';
 
 export interface CapSettings {
-  /** Overrides for the subjects that are scenarios. */
+  /** Overrides for the subjects that are scenarios. Only `protocol` also applies to a store. */
   readonly set?: Settings;
   readonly vary?: Variations;
   /** The planted bug to enable in every subject. */
@@ -48,7 +48,7 @@ export function measureStores(
   onAnswers: (answers: readonly CapAnswer[]) => void,
 ): Promise<CapResult> {
   return runTask(options, {}, async (task) => {
-    const control = new StoreMeasurement(capStores.length - 1, seeds, undefined, task.executor);
+    const control = new StoreMeasurement(capStores.length - 1, seeds, {}, task.executor);
     const all = chosenMeasurements(names, seeds, settings, control, task.executor);
     const firstNames = names.length === 0 ? CORE_PROTOCOLS : [...new Set(names)];
     const first = firstNames.flatMap((name) => all.filter((one) => one.name === name && one.isDefault));
@@ -88,7 +88,7 @@ function chosenMeasurements(
   executor: Executor,
 ): Measurement[] {
   const hasSettings = Object.keys({ ...set, ...vary }).length > 0;
-  checkNames(names, hasSettings, bug);
+  checkNames(names, Object.keys({ ...set, ...vary }), bug);
   const isChosen = (name: string): boolean => names.length === 0 || names.includes(name);
   const mask = terminalMask(set, vary);
   const variants = configurationsOf([''], { ...set, ...(bug !== undefined && { bug }) }, vary).map(({ settings }) => ({
@@ -98,9 +98,11 @@ function chosenMeasurements(
   const scenarios = [...new Set(names.filter(isScenario))].flatMap((name) =>
     variants.map((variant) => new ScenarioMeasurement(name, variant, seeds, executor)),
   );
+  const replacements = new Set(variants.map(({ settings }) => settings['protocol']));
   const stores = capStores.flatMap(({ protocol: { name } }, index) => {
     if (!isChosen(name)) return [];
-    return name === CONTROL ? control : new StoreMeasurement(index, seeds, bug, executor);
+    if (name === CONTROL) return control;
+    return [...replacements].map((protocol) => new StoreMeasurement(index, seeds, { bug, protocol }, executor));
   });
   // The settings vary the default configuration, and replace the others.
   const protocols = capProtocols
@@ -110,7 +112,7 @@ function chosenMeasurements(
   return [...scenarios, ...stores, ...protocols];
 }
 
-function checkNames(names: readonly string[], hasSettings: boolean, bug: string | undefined): void {
+function checkNames(names: readonly string[], settings: readonly string[], bug: string | undefined): void {
   const stores = capStores.map(({ protocol }) => protocol.name);
   const known = [...new Set([...stores, ...capProtocols.map(({ name }) => name)])];
   const unknown = names.find((name) => !isScenario(name) && !known.includes(name));
@@ -120,8 +122,10 @@ function checkNames(names: readonly string[], hasSettings: boolean, bug: string 
       `unknown store or protocol ${JSON.stringify(unknown)}`,
       nearest(unknown, known),
     );
-  if (hasSettings && names.every((name) => stores.includes(name)))
+  if (settings.some((path) => path !== 'protocol') && names.every((name) => stores.includes(name)))
     throw new UsageError('option', '--set and --vary apply to scenarios, but none was given');
+  if (settings.includes('protocol') && names.length === 0)
+    throw new UsageError('option', 'the setting protocol needs the name of the protocol or scenario to put it in');
   if (bug !== undefined && names.length === 0)
     throw new UsageError('option', `--bug ${bug} needs the name of the protocol or scenario that has this bug`);
 }

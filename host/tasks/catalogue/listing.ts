@@ -51,7 +51,7 @@ export function listCatalogue(text: string | undefined, checkFound: boolean): Li
       ...(entry.kind === 'experiment' ? { settings: settingsOf(entry) } : partsOf(entry)),
     })),
     protocols: protocols.flatMap((protocol) => {
-      const { name, source, summary } = protocol;
+      const { name, source, summary, marks = [] } = protocol;
       const all = search === undefined || search.inName(name);
       const bugs = Object.entries(protocol.bugs)
         .filter(([bug, about]) => all || text === 'bug' || wanted(bug, about.summary, about.property, about.source))
@@ -65,7 +65,7 @@ export function listCatalogue(text: string | undefined, checkFound: boolean): Li
         }));
       const found = all || bugs.length > 0 || wanted(name, summary, source);
       return found || scenarios.some((entry) => entry.protocol.name === name)
-        ? [{ name, source, summary, options: optionsOf(protocol), ...portsOf(protocol), bugs }]
+        ? [{ name, source, summary, options: optionsOf(protocol), marks, ...portsOf(protocol), bugs }]
         : [];
     }),
     models: MODELS,

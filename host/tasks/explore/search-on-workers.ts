@@ -26,6 +26,7 @@ import { Deadline } from '../deadline.js';
 import { emptyDiagnostics, type ModelDiagnostics, type ModelOutline, type ModelSource } from './load-model.js';
 import { SearchThread } from './search-thread.js';
 import type { InputRead } from './worker-protocol.js';
+import { settingFiles } from '../../../harness/schema/protocol-settings.js';
 
 const PROGRESS_INTERVAL_MS = 200;
 
@@ -301,7 +302,7 @@ function checkpointKey(source: ModelSource, { bounds }: ModelOutline, options: S
     'symmetry reduction': onOrOff(options.symmetry),
     'partial-order reduction': onOrOff(options.partialOrder),
     'check for deadlocks': onOrOff(source.allowsDeadlock !== true),
-    'version of the source files': codeVersion(source.target) ?? 'built-in',
+    'version of the source files': codeVersion(source.target, settingFiles(source.settings)) ?? 'built-in',
     [BUILD_KEY]: buildId(),
   };
 }

@@ -21,6 +21,7 @@ import type { Replay } from './fleet/replay.js';
 import { bareSetting } from '../../../harness/schema/duration-units.js';
 import { SchemaField } from '../../../harness/fields/schema-field.js';
 import { scenarioSchema } from '../../../harness/schema/schema.js';
+import { settingFiles, withMovedFiles } from '../../../harness/schema/protocol-settings.js';
 
 export const SEEDS_MAX = 100_000;
 
@@ -148,7 +149,10 @@ export function sourceOf(
   const replay = replays?.[configuration];
   if (replay !== undefined) return { target: replay.runs[seed - 1]!.file, settings: replay.settings };
   const { scenario, settings } = configurations[configuration]!;
-  return { target: paths.get(scenario) ?? scenario, settings };
+  return {
+    target: paths.get(scenario) ?? scenario,
+    settings: withMovedFiles(settings, (file) => paths.get(file) ?? file),
+  };
 }
 
 /** Returns the seed with which a run is simulated. */
@@ -246,11 +250,12 @@ function bareDurations(content: unknown, set: Readonly<Record<string, readonly s
   return [...[studySchema, copied].flatMap((schema) => new SchemaField(schema).bareDurations(content)), ...inSettings];
 }
 
-/** A file that exists relative to the working directory keeps that meaning, which it had in earlier releases. */
+/** A scenario that exists relative to the working directory keeps that meaning, which it had in earlier releases. */
 function pathsBeside(studyFile: string, configurations: readonly Configuration[]): Study['paths'] {
   const names = [...new Set(configurations.map(({ scenario }) => scenario))];
   const files = names.filter((name) => (isYaml(name) || isCodeFile(name)) && !existsSync(storedPath(name)));
-  return new Map(files.map((name) => [name, shown(resolve(studyFile, '..', name))]));
+  const protocols = configurations.flatMap(({ settings }) => settingFiles(settings));
+  return new Map([...files, ...protocols].map((name) => [name, shown(resolve(studyFile, '..', name))]));
 }
 
 function scenarioNames({ scenarios, protocols }: StudyFields): readonly string[] {

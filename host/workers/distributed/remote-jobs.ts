@@ -6,6 +6,7 @@ import { eventPattern } from '../../../harness/schema/property-schema.js';
 import { isScript, isYaml, shown } from '../../input/files/files.js';
 import { isCode } from '../../input/loading/load.js';
 import type { Job } from '../pool/jobs.js';
+import { settingFiles, withMovedFiles } from '../../../harness/schema/protocol-settings.js';
 
 const name = z.string().min(1).max(1_000);
 const names = z.array(name).min(1).readonly();
@@ -105,7 +106,7 @@ export function isRemote(job: Job): job is RemoteJob {
 
 /** The source code that a job loads in addition to splitbrain's build. */
 export interface JobSources {
-  /** Scenario files and scripts, relative to the working directory. */
+  /** Scenario files, scripts and the protocols that settings name, relative to the working directory. */
   readonly files: readonly string[];
   /** Built-in protocols whose source files are mutated. */
   readonly protocols: readonly string[];
@@ -123,7 +124,7 @@ function isProtocolName(target: string): boolean {
 export function subjectOf(job: RemoteJob): JobSources {
   const targets = 'targets' in job ? job.targets : 'target' in job ? [job.target] : [];
   return {
-    files: targets.filter(isScenarioFile),
+    files: [...targets.filter(isScenarioFile), ...('settings' in job ? settingFiles(job.settings) : [])],
     protocols: job.kind === 'trials' ? targets.filter(isProtocolName) : [],
   };
 }
@@ -136,7 +137,8 @@ export function subjectKey({ files, protocols }: JobSources): string {
 export function withRelativePaths(job: RemoteJob): RemoteJob {
   const relative = (target: string): string => (isAbsolute(target) ? shown(target) : target);
   if ('targets' in job) return { ...job, targets: job.targets.map(relative) };
-  return 'target' in job ? { ...job, target: relative(job.target) } : job;
+  if (!('target' in job)) return job;
+  return { ...job, target: relative(job.target), settings: withMovedFiles(job.settings, relative) };
 }
 
 /** Names a job in a message. */

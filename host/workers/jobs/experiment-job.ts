@@ -5,6 +5,7 @@ import { readSettings } from '../../../harness/experiment/read-settings.js';
 import type { Experiment } from '../../../harness/index.js';
 import { writeOutput } from '../../output/write-output.js';
 import type { Job } from '../pool/jobs.js';
+import { loadProtocol } from '../../input/loading/setting-protocols.js';
 
 type RunJob = Extract<Job, { kind: 'run' }>;
 
@@ -15,15 +16,21 @@ export async function executeExperiment(
   progress: (done: number) => void,
 ): Promise<ExperimentRunReport> {
   checkFlags(experiment, job);
-  const { settings, parameters } = readSettings(experiment, job.settings);
-  const results = experiment.run({ seed: job.seed, settings, parameters, progress });
+  const { protocol: named, ...ofExperiment } = job.settings;
+  const { settings, parameters } = readSettings(experiment, ofExperiment);
+  const context = { seed: job.seed, settings, parameters, progress };
+  const protocol = named === undefined ? undefined : await loadProtocol(named);
+  const results =
+    protocol === undefined
+      ? experiment.run(context)
+      : (await import('./experiment-protocol.js')).runWithProtocol(experiment, context, protocol);
   const holds = results.comparisons.every((comparison) => comparison.holds);
   const report: ExperimentRunReport = {
     kind: 'experiment',
     scenario: experiment.name,
     summary: experiment.summary,
     source: experiment.source,
-    protocol: experiment.protocol.name,
+    protocol: (protocol ?? experiment.protocol).name,
     seed: job.seed,
     verdict: holds ? 'ok' : 'violation',
     expected: holds,

@@ -24,6 +24,7 @@ import { withoutSecrets } from '../secret-settings.js';
 import { looksLikeRepro } from '../../../analysis/diagnosis/repro/file-kind.js';
 import { shellWord } from '../../../analysis/report/shell-words.js';
 import { readShownTrace } from '../../../harness/run/trace-frame.js';
+import { originalInTrace } from '../../../engine/protocol/original-name.js';
 
 export interface ExportFlags {
   readonly to: string;
@@ -158,7 +159,7 @@ function traceAs(
     );
   if (protocol !== undefined && header.layout !== undefined)
     throw new UsageError('trace', `${shown(named)}: expected a run of ${protocol} alone, got a system of parts`);
-  if (protocol !== undefined && protocol !== header.protocol)
+  if (protocol !== undefined && protocol !== originalInTrace(header))
     throw new UsageError('trace', `${shown(named)}: expected a run of ${protocol}, got a run of ${header.protocol}`);
   if (needsStates === true && !model.hasStates)
     throw new UsageError(

@@ -2,7 +2,7 @@ import { UsageError, type HostServices, type Micros } from '../../../engine/inde
 import type { ExperimentRunReport } from '../../../analysis/report/json/reports.js';
 import { inMacrotask } from '../../../base/node/macrotask.js';
 import { loadTrial, type LoadTrial } from '../../../harness/experiment/load-trial.js';
-import { withSettings, type Scenario } from '../../../harness/index.js';
+import type { Scenario } from '../../../harness/index.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import { faultFreeThresholds, type OutageThresholds } from '../../../harness/timeline/fault-free-thresholds.js';
 import { locatedInFile } from '../../input/files/located-in-file.js';
@@ -17,6 +17,7 @@ import type { Measurements } from '../../tasks/study/measured.js';
 import { measureScenario } from '../../tasks/study/measure-scenario.js';
 import { executeRun } from './run-job.js';
 import { studyScenario } from './study-scenarios.js';
+import { withLoadedSettings } from '../../input/loading/apply-settings.js';
 
 type MeasureJob = Extract<Job, { kind: 'measure' }>;
 
@@ -69,7 +70,7 @@ async function loadListed({ target, listedAs }: MeasureJob, load: LoadScenario):
 async function configuredScenario(job: MeasureJob, load: LoadScenario): Promise<Scenario> {
   const { target, settings } = job;
   const loaded = (await loadListed(job, load)) as Scenario;
-  const scenario = withSettings(loaded, settings);
+  const scenario = await withLoadedSettings(loaded, settings);
   if (loaded.importedFrom !== undefined && nodesOf(scenario).length > nodesOf(loaded).length) {
     const message = `${target} was imported for ${nodesOf(loaded).length} nodes, so its input says nothing about further ones`;
     throw new UsageError('study', message, 'to sweep `nodes`, name the input under `trace` or `geography`');
@@ -86,7 +87,8 @@ export async function executeLoadTrial(
   const loaded = await load(target);
   if (loaded.kind === 'experiment')
     throw new UsageError('capacity', `expected a scenario, got the experiment ${target}`);
-  return inMacrotask(() => loadTrial(withSettings(loaded, settings), { seed, host }));
+  const scenario = await withLoadedSettings(loaded, settings);
+  return inMacrotask(() => loadTrial(scenario, { seed, host }));
 }
 
 /**
@@ -101,9 +103,10 @@ export async function probeProtocol(
   if (job.kind === 'thresholds') {
     const loaded = await load(job.target);
     if (loaded.kind === 'experiment') return null;
-    return inMacrotask(() => faultFreeThresholds(withSettings(loaded, job.settings), { seed: job.seed, host }) ?? null);
+    const changed = await withLoadedSettings(loaded, job.settings);
+    return inMacrotask(() => faultFreeThresholds(changed, { seed: job.seed, host }) ?? null);
   }
-  const scenario = withSettings((await load(job.target, job.source)) as Scenario, job.settings);
+  const scenario = await withLoadedSettings((await load(job.target, job.source)) as Scenario, job.settings);
   if (job.kind === 'first-leader') return inMacrotask(() => firstLeaderOf(scenario, { seed: job.seed, host }));
   return inMacrotask(() => testQuorums(new SurvivorTrials(scenario, job, host), job.times));
 }
@@ -116,9 +119,9 @@ export async function inspectConfiguration(
 ): Promise<ProtocolTraits | string[]> {
   const { target, settings } = job;
   if (job.kind === 'protocol-traits') {
-    const scenario = withSettings((await load(target, job.source)) as Scenario, settings);
+    const scenario = await withLoadedSettings((await load(target, job.source)) as Scenario, settings);
     return inMacrotask(() => traitsOf(scenario, job.replacesMembers, host));
   }
   const loaded = await load(target);
-  return loaded.kind === 'experiment' ? [] : Object.keys(withSettings(loaded, settings).parts ?? {});
+  return loaded.kind === 'experiment' ? [] : Object.keys((await withLoadedSettings(loaded, settings)).parts ?? {});
 }

@@ -18,7 +18,6 @@ import { choicesByKey } from '../../../analysis/diagnosis/repro/repro-of-trace.j
 import { optionsOf, runRepro, scenarioOf } from '../../../analysis/diagnosis/repro/run-repro.js';
 import {
   runScenario,
-  withSettings,
   type Added,
   type RunOptions,
   type RunPlan,
@@ -47,7 +46,7 @@ import { differenceFrom, environmentNote } from './replay-difference.js';
 import { unusedChoiceNotes } from '../../../harness/run/notes.js';
 import { changedOptions, replacedSettingsNotes } from '../../../analysis/diagnosis/repro/replaced-settings.js';
 import { runEvidence } from '../../../analysis/search/fixes/run-evidence.js';
-import { applySettings } from '../../input/loading/apply-settings.js';
+import { applySettings, withLoadedSettings } from '../../input/loading/apply-settings.js';
 import { warnIfRenamed } from '../../input/loading/loaded-scenarios.js';
 import { withLocatedScenario } from '../../input/files/scenario-location.js';
 import { fieldSettings } from '../../../harness/instances/modules-setting.js';
@@ -124,7 +123,8 @@ async function replayTrace(
   const { footer } = trace;
   const header = upgradedHeader({ ...trace.header, settings: settingsWithUnits(trace.header.settings) });
   refuseRealTime(trace, job.file);
-  const known = await scenarioNamedIn(name, withLocatedScenario(header, job.file), load);
+  const located = withLocatedScenario(header, job.file);
+  const known = await scenarioNamedIn(name, located, load);
   const scenario = header.plan === undefined ? known : scenarioOf(known, { plan: header.plan as RunPlan });
   const common = {
     seed: header.seed,
@@ -134,7 +134,7 @@ async function replayTrace(
     ...addedBy((header.added ?? {}) as Added),
     ...(footer.ending === 'stopped' ? { online: true } : {}),
   };
-  const page = await forPage(scenario, job.htmlFile, host, replayCommand(job));
+  const page = await forPage(scenario, job.htmlFile, host, located.settings, replayCommand(job));
   const outputs = await inMacrotask(() => withFileErrors(name, null, () => drawableOutputs(job, scenario, common)));
   const options = { ...common, ...outputLevel(outputs) };
   const record = job.traceFile !== undefined;
@@ -237,7 +237,9 @@ export async function loadRepro(
   const scenario = withFileErrors(name, text, () => scenarioOf(known, repro));
   if (settings === undefined || repro.plan === undefined) return { repro, known, scenario, notes };
   // A plan replaces fields such as `options`, so the settings of those fields must change the plan.
-  const changed = withSettings(scenario, fieldSettings(settings)).input as Readonly<Record<string, unknown>>;
+  const changed = (await withLoadedSettings(scenario, fieldSettings(settings))).input as Readonly<
+    Record<string, unknown>
+  >;
   const fields = Object.keys(planSchema.shape).filter(
     (field) => field !== 'parts' && Object.keys(settings).some((key) => `${key}.`.startsWith(`${field}.`)),
   );
@@ -255,7 +257,7 @@ async function replayRepro(
   const loaded = await loadRepro(job.file, text, job.settings, load, job.maySearch);
   const { repro, known, scenario } = loaded;
   const common = { ...optionsOf(repro), host };
-  const page = await forPage(scenario, job.htmlFile, host, replayCommand(job));
+  const page = await forPage(scenario, job.htmlFile, host, repro.settings, replayCommand(job));
   const outputs = await inMacrotask(() => withFileErrors(name, text, () => drawableOutputs(job, scenario, common)));
   // If a trace is being written, record every random choice, so that the trace can be replayed exactly.
   const options = { host, ...outputLevel(outputs), choices: { record: job.traceFile !== undefined } };

@@ -85,7 +85,9 @@ async function prepare(
   const shortened = job.skipsSteady === true ? await inFile(() => skipSteady(whole, options)) : undefined;
   const scenario = shortened?.scenario ?? whole;
   const page =
-    scenario.history === 'measured' ? await forLatencyPage(job.htmlFile) : await forPage(scenario, job.htmlFile, host);
+    scenario.history === 'measured'
+      ? await forLatencyPage(job.htmlFile)
+      : await forPage(scenario, job.htmlFile, host, job.settings);
   const { verdictPage } =
     job.evidenceFile === undefined ? {} : await import('../../../analysis/report/html/pages/verdict-page.js');
   const outputs: Outputs = {

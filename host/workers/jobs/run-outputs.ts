@@ -39,6 +39,7 @@ import { pageHtml, verdictProgram } from '../../input/files/page-html.js';
 import type { RunOutputs } from '../pool/jobs.js';
 import { nemesisOf, withNemesis } from './nemesis.js';
 import { violationInStep } from '../../../harness/verdict/unrepeated.js';
+import { settingFiles } from '../../../harness/schema/protocol-settings.js';
 
 /**
  * The maximum number of events in the visualizer. Each event adds about 35 bytes to the page, and at this limit a
@@ -81,17 +82,19 @@ export async function forPage(
   { file, protocol }: Scenario,
   htmlFile: string | undefined,
   host: HostServices,
+  given: Settings = {},
   replay?: string,
 ): Promise<Pick<Outputs, 'partsOf'>> {
   if (htmlFile === undefined) return {};
   const { pageParts } = await import('../../../analysis/search/fuzz/page-parts.js');
   const { recordNarration } = await import('../../../analysis/report/model/captions/record-narration.js');
+  const isBuiltIn = file === undefined && settingFiles(given).length === 0;
   const own =
-    file === undefined || !nodeKindOf(protocol).runsInBrowser
+    isBuiltIn || !nodeKindOf(protocol).runsInBrowser
       ? undefined
-      : (await import('../../input/loading/own-program.js')).ownProgram(file);
+      : (await import('../../input/loading/own-program.js')).programOfRun(file, given);
   const { explainForPage } = await import('./explain-for-page.js');
-  const isLive = nodeKindOf(protocol).runsInBrowser && (file === undefined || own !== undefined);
+  const isLive = nodeKindOf(protocol).runsInBrowser && (isBuiltIn || own !== undefined);
   return {
     partsOf: (run, settings, choices) => ({
       ...pageParts(run, settings, choices),

@@ -197,6 +197,8 @@ export type Job =
       readonly kind: 'cap-cut';
       /** Index of the store in `capStores`. */
       readonly store: number;
+      /** The name or the file of a protocol that replaces the store's own. */
+      readonly protocol?: string | undefined;
       readonly bug?: string | undefined;
       readonly cut: CutName;
       readonly seeds: readonly string[];
@@ -204,6 +206,7 @@ export type Job =
   | {
       readonly kind: 'cap-costs';
       readonly store: number;
+      readonly protocol?: string | undefined;
       readonly bug?: string | undefined;
       readonly seeds: readonly string[];
     }

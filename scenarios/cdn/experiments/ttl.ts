@@ -1,7 +1,6 @@
 import { exp, seconds } from '../../../engine/index.js';
 import { cdn, type Cdn } from '../../../protocols/cdn/protocol.js';
 import { raft } from '../../../protocols/raft/protocol.js';
-import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { staleReads } from '../../caching/experiments/stale-reads.js';
 import { lineChart, seriesBy } from '../../../harness/experiment/chart.js';
@@ -92,7 +91,7 @@ function measure(bench: Bench, seed: string, duration: number, design: Design, t
     },
     until: seconds(START + duration),
   });
-  const { history, parts } = bench.run(simulationConfig(scenario, { seed })).result;
+  const { history, parts } = bench.run(bench.configOf(scenario, seed)).result;
   const calls = parts!
     .find(({ name }) => name === 'origin')!
     .histories()

@@ -129,9 +129,10 @@ function chartOf(rows: readonly Measured[]): Chart {
 }
 
 /** Runs the measurements for a ring election algorithm. */
-export function ringReport(ring: Ring, { seed, settings, progress }: ExperimentContext): ExperimentReport {
+export function ringReport(ring: Ring, context: ExperimentContext): ExperimentReport {
+  const { seed, settings, progress } = context;
   const placements = settings['placements']!;
-  const bench = new Bench();
+  const bench = new Bench(context);
   const rows = SIZES.map((n, i) => {
     const row = measure(ring, bench, n, placements, seed);
     progress((i + 1) / SIZES.length);

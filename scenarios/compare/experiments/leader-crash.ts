@@ -1,4 +1,4 @@
-import { type RunResult, Simulation } from '../../../engine/index.js';
+import type { RunResult } from '../../../engine/index.js';
 import { Digest } from '../../../engine/content/digest.js';
 import { raft } from '../../../protocols/raft/protocol.js';
 import { median, quantile } from '../../../harness/statistics.js';
@@ -34,7 +34,7 @@ interface Measured {
 
 /** Like `Bench.run`, but tolerates invariant violations in stores that do not promise linearizability. */
 function runStore(bench: Bench, store: ComparedStore, { config }: CrashRun): RunResult {
-  const result = new Simulation(config).run();
+  const result = bench.simulation(config).run();
   const mayBreak = result.ending === 'violation' && !store.promisesLinearizability;
   if (result.ending !== 'finished' && !mayBreak) {
     const said = result.violations.map(({ message }) => message).join('; ');
@@ -243,10 +243,11 @@ const NOTES = [
     'acknowledged writes, which shows that the measurement can detect losses.',
 ];
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
+function run(context: ExperimentContext): ExperimentReport {
+  const { seed, settings, progress } = context;
   const seeds = settings['seeds']!;
-  const runs = new Bench();
-  const bench = new Bench();
+  const runs = new Bench(context);
+  const bench = new Bench(context);
   const all = comparedStores.map((store, done) => {
     const measured = initialMeasurements(store, seed, bench);
     for (let i = 0; i < seeds; i++) {

@@ -6,21 +6,23 @@ import {
   kv,
   transactions as isolation,
 } from '../../../checkers/index.js';
-import { ms, seconds, Simulation, type SimulationInput } from '../../../engine/index.js';
-import { Digest } from '../../../engine/content/digest.js';
+import { ms, seconds, type SimulationInput } from '../../../engine/index.js';
 import { transactions } from '../../../protocols/transactions/protocol.js';
 import { mixed, skewed } from '../../transactions/workload.js';
 import { capStores } from '../../cap/store.js';
 import { barChart, type Chart } from '../../../harness/experiment/chart.js';
-import { defineExperiment, type Table } from '../../../harness/experiment/experiment.js';
-import { sampleSize } from '../../../harness/experiment/measure.js';
+import type { Table } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, sampleSize } from '../../../harness/experiment/measure.js';
 
 type Verdicts = ReadonlyMap<string, 'ok' | 'violation' | 'undecided'>;
 
 interface Column {
   readonly name: string;
   /** Runs the store once and returns the verdict for each level. */
-  readonly judge: (seed: string) => { readonly verdicts: Verdicts; readonly digest: string; readonly events: number };
+  readonly judge: (
+    seed: string,
+    bench: Bench,
+  ) => { readonly verdicts: Verdicts; readonly digest: string; readonly events: number };
 }
 
 const SINGLE: readonly (readonly [name: string, protocol: string, configuration: string])[] = [
@@ -74,8 +76,8 @@ function singleStore([name, protocol, configuration]: (typeof SINGLE)[number]): 
   });
   return {
     name,
-    judge(seed) {
-      const { history, digest, events } = new Simulation(config(seed)).run();
+    judge(seed, bench) {
+      const { history, digest, events } = bench.simulation(config(seed)).run();
       const { levels } = consistency(history, kv, { evidence: false });
       return { verdicts: new Map(levels.map(({ level, verdict }) => [level, verdict])), digest, events };
     },
@@ -99,8 +101,8 @@ function isolatedStore([name, options]: (typeof ISOLATED)[number]): Column {
   });
   return {
     name,
-    judge(seed) {
-      const { history, digest, events } = new Simulation(config(seed)).run();
+    judge(seed, bench) {
+      const { history, digest, events } = bench.simulation(config(seed)).run();
       const { levels } = isolation(history, { consistency: 'all' });
       return { verdicts: new Map(levels.map(({ level, verdict }) => [level, verdict])), digest, events };
     },
@@ -130,7 +132,7 @@ function chartOf(
 }
 
 /** Shows which consistency and isolation levels the histories of different stores satisfy. */
-export const spectrum = defineExperiment({
+export const spectrum = benchExperiment({
   name: 'compare/spectrum',
   summary: 'Checks which consistency and isolation levels eight stores provide, and which they violate.',
   teaches:
@@ -139,19 +141,15 @@ export const spectrum = defineExperiment({
   protocol: transactions,
   source: 'docs/reference/checkers-consistency.md, docs/reference/checkers-transactions.md',
   settings: { seeds: sampleSize(8, 'Runs per store') },
-  run({ seed, settings, progress }) {
+  run({ seed, settings, progress }, bench) {
     const seeds = Array.from({ length: settings['seeds']! }, (_, n) => `${seed}/${n}`);
-    const digest = new Digest();
-    let runs = 0;
-    let events = 0;
     const charts: Chart[] = [];
     const table = (title: string, columns: readonly Column[], levels: readonly string[]): Table => {
       const judged = columns.map((column) =>
         seeds.map((one) => {
-          const { verdicts, ...run } = column.judge(one);
-          digest.text(run.digest);
-          events += run.events;
-          progress(++runs / (8 * seeds.length));
+          const { verdicts, ...run } = column.judge(one, bench);
+          bench.count(run);
+          progress(bench.runs / (8 * seeds.length));
           return verdicts;
         }),
       );
@@ -175,9 +173,6 @@ export const spectrum = defineExperiment({
       notes: [
         `${seeds.length} runs per store. ✗: violated in at least one run; ✓: never violated; ?: undecided in every run`,
       ],
-      digest: digest.toString(),
-      runs,
-      events,
     };
   },
 });

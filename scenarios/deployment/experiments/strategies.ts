@@ -3,7 +3,6 @@ import { appServer } from '../../../protocols/app-server/protocol.js';
 import { deployment, type Deployment } from '../../../protocols/deployment/protocol.js';
 import { STRATEGIES, type Strategy } from '../../../protocols/deployment/shape.js';
 import { countIn } from '../../../protocols/deployment/strategies.js';
-import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { barChart } from '../../../harness/experiment/chart.js';
 import { compare, type ExperimentContext, type ExperimentReport } from '../../../harness/experiment/experiment.js';
@@ -92,7 +91,7 @@ function rollOut(bench: Bench, strategy: Strategy, errorFraction: number, seed: 
     history: 'measured',
     until: seconds(RUN_SECONDS),
   });
-  const { total } = bench.run(simulationConfig(scenario, { seed })).result.parts![0]!;
+  const { total } = bench.run(bench.configOf(scenario, seed)).result.parts![0]!;
   return {
     ...seen,
     failed: total.failed,

@@ -1,7 +1,6 @@
 import { ms, pow } from '../../../engine/index.js';
 import { appServer } from '../../../protocols/app-server/protocol.js';
 import { gateway } from '../../../protocols/gateway/protocol.js';
-import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { compareFrequency, percent, percentEstimate } from '../../../harness/experiment/binomial.js';
 import { lineChart, seriesBy } from '../../../harness/experiment/chart.js';
@@ -59,7 +58,7 @@ function measure(
     clients: { count: 1, think: 0, timeout: '5s', operationsMax: requests, operations: [{ request: 'work' }] },
     until: ms(2 * SLOW_MS) * requests,
   });
-  const { history, latencies } = bench.run(simulationConfig(scenario, { seed })).result;
+  const { history, latencies } = bench.run(bench.configOf(scenario, seed)).result;
   // There is one client, so each completion directly follows its invocation.
   const slow = history.filter(({ type, time }, i) => type === 'ok' && time - history[i - 1]!.time > ms(SLOW_MS / 2));
   const expected = slowProbability(servers, skipped);

@@ -1,4 +1,4 @@
-import { ms, Simulation, TRUE_CLOCKS } from '../../../engine/index.js';
+import { ms, TRUE_CLOCKS } from '../../../engine/index.js';
 import { gossip, type Gossip } from '../../../protocols/gossip/protocol.js';
 import { STYLES } from '../../../protocols/gossip/shape.js';
 import { lineChart, seriesBy } from '../../../harness/experiment/chart.js';
@@ -16,18 +16,20 @@ const DEVIATION = 1.5;
 
 function spread(bench: Bench, seed: string, style: Style, nodes: number): { rounds: number; messages: number } {
   let uninformed = nodes - 1;
-  const result = new Simulation({
-    protocol: gossip,
-    nodes,
-    seed,
-    options: { style, roundMs: ROUND_MS, staggered: false },
-    clocks: TRUE_CLOCKS,
-    // Every Pull arrives before any Push, so a node cannot pass the write on in the round in which it learns it.
-    network: { latency: { constant: ms(10) }, links: [{ types: ['Pull'], latency: { constant: ms(1) } }] },
-    script: [{ at: 0, client: 'c1', request: 'write', args: { key: 'x', value: 1 }, target: 'n1' }],
-    until: ms(200 * ROUND_MS),
-    observer: ({ name }) => (name === 'learned' && (uninformed -= 1) === 0 ? 'stop' : undefined),
-  }).run();
+  const result = bench
+    .simulation({
+      protocol: gossip,
+      nodes,
+      seed,
+      options: { style, roundMs: ROUND_MS, staggered: false },
+      clocks: TRUE_CLOCKS,
+      // Every Pull arrives before any Push, so a node cannot pass the write on in the round in which it learns it.
+      network: { latency: { constant: ms(10) }, links: [{ types: ['Pull'], latency: { constant: ms(1) } }] },
+      script: [{ at: 0, client: 'c1', request: 'write', args: { key: 'x', value: 1 }, target: 'n1' }],
+      until: ms(200 * ROUND_MS),
+      observer: ({ name }) => (name === 'learned' && (uninformed -= 1) === 0 ? 'stop' : undefined),
+    })
+    .run();
   if (uninformed > 0) throw new Error(`${uninformed} of ${nodes} nodes never received the write`);
   bench.count(result);
   return { rounds: Math.floor(result.virtualTime / ms(ROUND_MS)), messages: result.statistics.sent / nodes };

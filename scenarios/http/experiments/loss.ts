@@ -1,7 +1,6 @@
 import { ms, seconds } from '../../../engine/index.js';
 import { appServer } from '../../../protocols/app-server/protocol.js';
 import { http } from '../../../protocols/http/protocol.js';
-import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { lineChart, seriesBy } from '../../../harness/experiment/chart.js';
 import { compare, type Comparison } from '../../../harness/experiment/experiment.js';
@@ -73,7 +72,7 @@ function pageLoads(pages: number, { version }: Version, loss: number) {
 
 function measure(bench: Bench, seed: string, pages: number, version: Version, percentage: number): Row {
   const loss = percentage / 100;
-  const { history, marks } = bench.run(simulationConfig(pageLoads(pages, version, loss), { seed })).result;
+  const { history, marks } = bench.run(bench.configOf(pageLoads(pages, version, loss), seed)).result;
   const means = new Array<number>(pages + 1).fill(0);
   for (const { type, time } of history)
     if (type !== 'invoke') means[Math.floor(time / PERIOD)]! += (time % PERIOD) / ms(1) / PAGE.requests;

@@ -2,7 +2,6 @@ import { ms } from '../../../engine/index.js';
 import { idempotency } from '../../../protocols/idempotency/protocol.js';
 import { hash32 } from '../../../protocols/parts/hash.js';
 import { raft } from '../../../protocols/raft/protocol.js';
-import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { lineChart, seriesBy } from '../../../harness/experiment/chart.js';
 import { compare } from '../../../harness/experiment/experiment.js';
@@ -40,7 +39,7 @@ function chargedTwice(bench: Bench, seed: string, servers: number, isShared: boo
     script,
     until: ms(1_100 + 40 * orders),
   });
-  const { result } = bench.run(simulationConfig(scenario, { seed }));
+  const { result } = bench.run(bench.configOf(scenario, seed));
   const charges = result
     .parts![1]!.histories()
     .get('ledger')!

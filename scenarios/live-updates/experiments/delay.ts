@@ -1,7 +1,6 @@
 import { exp, ms, nodeId, seconds, type Micros, type Observer } from '../../../engine/index.js';
 import { appServer } from '../../../protocols/app-server/protocol.js';
 import { liveUpdates, type LiveUpdates } from '../../../protocols/live-updates/protocol.js';
-import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { lineChart, seriesBy, type Chart } from '../../../harness/experiment/chart.js';
 import { compare, type Comparison } from '../../../harness/experiment/experiment.js';
@@ -81,7 +80,7 @@ function measure(bench: Bench, seed: string, updates: number, one: Case): Row {
     if (name === 'published') publishedAt.push(time);
     if (name === 'delivered') delay.add((time - publishedAt[delay.count]!) / ms(1));
   };
-  const { simulation } = bench.run({ ...simulationConfig(scenarioOf(one, duration), { seed }), observer });
+  const { simulation } = bench.run({ ...bench.configOf(scenarioOf(one, duration), seed), observer });
   const { requests } = simulation.world.node(nodeId('phone'))!.volatile as LiveUpdates['volatile'];
   return { ...one, delay, requestsPerSecond: requests / duration, duration, expected: predict(one, duration) };
 }

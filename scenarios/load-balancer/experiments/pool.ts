@@ -2,7 +2,6 @@ import { ms } from '../../../engine/index.js';
 import type { PartResult } from '../../../engine/parts/boundaries.js';
 import { appServer } from '../../../protocols/app-server/protocol.js';
 import { loadBalancer, type LoadBalancer } from '../../../protocols/load-balancer/protocol.js';
-import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import type { Bench } from '../../../harness/experiment/measure.js';
 
@@ -56,5 +55,5 @@ export function runPool(bench: Bench, pool: Pool, seed: string): PartResult {
     until: WINDOWS * latencyWindow,
     budget: { events: Math.ceil(20 * requests) + 10_000 },
   });
-  return bench.run(simulationConfig(scenario, { seed })).result.parts![0]!;
+  return bench.run(bench.configOf(scenario, seed)).result.parts![0]!;
 }

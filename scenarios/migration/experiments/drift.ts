@@ -1,9 +1,8 @@
 import { keyName } from '../../../engine/clients/workload.js';
-import { exp, ms, seconds, Simulation, type NodeId, type SimulationInput } from '../../../engine/index.js';
+import { exp, ms, seconds, type Simulation, type NodeId, type SimulationInput } from '../../../engine/index.js';
 import { migration, type Migration } from '../../../protocols/migration/protocol.js';
 import { STORES } from '../../../protocols/migration/shape.js';
 import { raft, type Raft } from '../../../protocols/raft/protocol.js';
-import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { staleReads } from '../../caching/experiments/stale-reads.js';
 import { lineChart } from '../../../harness/experiment/chart.js';
@@ -43,7 +42,7 @@ function expectedDrift(time: number): number {
   return KEYS.length * (1 - exp(-WRITE_RATE * exposed)) * exp(-WRITE_RATE * healing);
 }
 
-function configOf(strategy: Strategy, seed: string): SimulationInput {
+function configOf(bench: Bench, strategy: Strategy, seed: string): SimulationInput {
   const options = { strategy, fenced: STORES, timeoutMs: 100 };
   const scenario = defineScenario({
     name: 'migration/drift',
@@ -79,7 +78,7 @@ function configOf(strategy: Strategy, seed: string): SimulationInput {
     ],
     until: seconds(CUTOVER + 0.5),
   });
-  return simulationConfig(scenario, { seed });
+  return bench.configOf(scenario, seed);
 }
 
 /** Compares the state machines of the two stores, without asking the proxy. */
@@ -91,7 +90,7 @@ function differingKeys({ world }: Simulation): number {
 }
 
 function measure(bench: Bench, strategy: Strategy, seed: string): Sample {
-  const simulation = new Simulation(configOf(strategy, seed));
+  const simulation = bench.simulation(configOf(bench, strategy, seed));
   const differing = TIMES.map((time) => {
     simulation.runUntil(({ nextTime }) => nextTime >= seconds(time));
     return differingKeys(simulation);

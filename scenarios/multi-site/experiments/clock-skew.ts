@@ -1,6 +1,5 @@
 import { exp, ms, seconds } from '../../../engine/index.js';
 import { multiSite, type MultiSite } from '../../../protocols/multi-site/protocol.js';
-import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { lineChart, seriesBy } from '../../../harness/experiment/chart.js';
 import { compare } from '../../../harness/experiment/experiment.js';
@@ -54,7 +53,7 @@ function measure(bench: Bench, seed: string, increments: number, design: Design,
     script: [{ at: stop + seconds(1), client: 'c1', request: 'read', args: { key: 'x' } }],
     until: stop + seconds(2),
   });
-  const { history } = bench.run(simulationConfig(scenario, { seed })).result;
+  const { history } = bench.run(bench.configOf(scenario, seed)).result;
   const acknowledged = history.filter(({ type, f }) => type === 'ok' && f === 'add').length;
   return 100 * (1 - (history.at(-1)!.value as number) / acknowledged);
 }

@@ -1,7 +1,6 @@
 import { ms, seconds } from '../../../engine/index.js';
 import { orchestrator } from '../../../protocols/orchestrator/protocol.js';
 import { cluster, work, WORKERS } from '../cluster.js';
-import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import type { LineChart } from '../../../harness/experiment/chart.js';
 import { compare } from '../../../harness/experiment/experiment.js';
@@ -57,7 +56,7 @@ function measure(bench: Bench, seed: string, rounds: number, design: Design): Ro
   });
   const changes = Array<number>(rounds + 1).fill(0);
   bench.run({
-    ...simulationConfig(scenario, { seed }),
+    ...bench.configOf(scenario, seed),
     observer({ name, time }) {
       if (name === 'pod-ready' || name === 'pod-stopped')
         changes[Math.floor(time / ms(ROUND_MS))]! += name === 'pod-ready' ? 1 : -1;

@@ -1,7 +1,6 @@
 import { ms, type Micros } from '../../../engine/index.js';
 import { orchestrator } from '../../../protocols/orchestrator/protocol.js';
 import { cluster } from '../cluster.js';
-import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { lineChart } from '../../../harness/experiment/chart.js';
 import { compare } from '../../../harness/experiment/experiment.js';
@@ -38,7 +37,7 @@ function recoveryMs(bench: Bench, seed: string, missedHeartbeats: number): numbe
   });
   let readyAt: Micros = Infinity;
   bench.run({
-    ...simulationConfig(scenario, { seed }),
+    ...bench.configOf(scenario, seed),
     observer({ name, time }) {
       if (name === 'pod-ready' && time > ms(CRASH_MS)) readyAt = time;
     },

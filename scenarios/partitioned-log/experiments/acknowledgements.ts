@@ -1,4 +1,4 @@
-import { ms, seconds, Simulation, type HistoryEvent, type SimulationInput } from '../../../engine/index.js';
+import { ms, seconds, type Simulation, type HistoryEvent, type SimulationInput } from '../../../engine/index.js';
 import {
   partitionedLog,
   type Acks,
@@ -95,7 +95,7 @@ function latencies(history: readonly HistoryEvent[]): number[] {
 }
 
 class Measurement {
-  readonly bench = new Bench();
+  constructor(readonly bench: Bench) {}
 
   add(outcome: AcksMeasurements, way: Configuration, seed: string): void {
     const { history, log } = this.run(way, seed);
@@ -120,7 +120,7 @@ class Measurement {
       retainedMax: 10_000,
       keepsAcknowledged: false,
     };
-    const simulation = new Simulation({ ...course, seed, options, ...(bug !== undefined && { bug }) });
+    const simulation = this.bench.simulation({ ...course, seed, options, ...(bug !== undefined && { bug }) });
     const result = simulation.run();
     this.bench.count(result);
     return { history: result.history, log: finalLog(simulation) };
@@ -147,9 +147,10 @@ function chartsOf(measured: readonly { readonly name: string; readonly outcome: 
   ];
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
+function run(context: ExperimentContext): ExperimentReport {
+  const { seed, settings, progress } = context;
   const runs = settings['runs']!;
-  const measurement = new Measurement();
+  const measurement = new Measurement(new Bench(context));
   const measured = CONFIGURATIONS.map((way, i) => {
     const outcome = new AcksMeasurements();
     for (let run = 0; run < runs; run++) {

@@ -3,7 +3,6 @@ import { appServer } from '../../../protocols/app-server/protocol.js';
 import { pubSub } from '../../../protocols/pub-sub/protocol.js';
 import { rateLimiter } from '../../../protocols/rate-limiter/protocol.js';
 import { series } from '../workload.js';
-import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario, type Scenario } from '../../../harness/schema/scenario.js';
 import { lineChart, seriesBy } from '../../../harness/experiment/chart.js';
 import { compare } from '../../../harness/experiment/experiment.js';
@@ -83,7 +82,7 @@ function passwordWaits(bench: Bench, scenario: Scenario, seed: string): number[]
     if (name === 'published') publishedAt.set(value, time);
     if (name === 'acknowledged') waits.push((time - publishedAt.get(value)!) / ms(1));
   };
-  bench.run({ ...simulationConfig(scenario, { seed }), observer });
+  bench.run({ ...bench.configOf(scenario, seed), observer });
   if (waits.length < publishedAt.size)
     throw new Error(`only ${waits.length} of ${publishedAt.size} passwords were sent`);
   return waits;

@@ -54,10 +54,11 @@ type Given = Partial<Quorums & Record<Latency, Distribution | string> & { readon
 const LEG_KEYS = { w: 'latencyW', a: 'latencyA', r: 'latencyR', s: 'latencyS' } as const;
 
 /** Measures the one configuration that the parameters describe, and compares it with the model. */
-export function customPbsReport({ seed, settings, parameters, progress }: ExperimentContext): ExperimentReport {
+export function customPbsReport(context: ExperimentContext): ExperimentReport {
+  const { seed, settings, parameters, progress } = context;
   const given = parameters as Given;
   const { setting, paper } = configurationOf(given);
-  const bench = new Bench();
+  const bench = new Bench(context);
   const counts = measureVisibility(bench, setting, settings['writes']!, seed, progress);
   const model = sampleModel(setting.legs, setting, MODEL_SAMPLES, `${seed} ${setting.name}`);
   const legTexts = Object.values(LEG_KEYS).map((key) => {

@@ -15,11 +15,10 @@ import { againstModel, MODEL_SAMPLES, visibilityCharts } from './pbs-model.js';
 import { againstPaper, PBS_SETTINGS, type PbsSetting } from './pbs-published.js';
 
 /** @param settings the configurations to measure; normally `PBS_SETTINGS`. */
-export function pbsReport(
-  settings: readonly PbsSetting[],
-  { seed, settings: { writes }, progress }: ExperimentContext,
-): ExperimentReport {
-  const bench = new Bench();
+export function pbsReport(settings: readonly PbsSetting[], context: ExperimentContext): ExperimentReport {
+  const { seed, progress } = context;
+  const { writes } = context.settings;
+  const bench = new Bench(context);
   const all = settings.map((setting, s) =>
     measureVisibility(bench, setting, writes!, seed, (done) => progress((s + done) / settings.length)),
   );

@@ -5,13 +5,13 @@ import {
   type Invariant,
   type Micros,
   ms,
+  type Protocol,
   Simulation,
   type SimulationInput,
   TRUE_CLOCKS,
   UsageError,
 } from '../../../engine/index.js';
-import { onElectionTimer } from '../../../protocols/raft/election.js';
-import { raft, type Raft, type RaftDurable, type RaftNode } from '../../../protocols/raft/protocol.js';
+import { raft, type Raft, type RaftDurable } from '../../../protocols/raft/protocol.js';
 
 /** A Raft cluster and its network. */
 export interface Cluster {
@@ -74,7 +74,7 @@ interface Timeline {
  * these followers receive heartbeats from n1, but their replies are dropped, so n1 never sends them the missing
  * entries. The trial's latencies apply after the first heartbeat.
  */
-export function electionTrial(trial: ElectionTrial): ElectionOutcome {
+export function electionTrial(trial: ElectionTrial, protocol: Protocol<Raft> = raft): ElectionOutcome {
   const { heartbeatMs, heartbeats = 3 } = trial;
   const firstMs = Math.min(FIRST_TIMEOUT_MS, heartbeatMs);
   const lastBeatMs = firstMs + heartbeats * heartbeatMs;
@@ -86,7 +86,7 @@ export function electionTrial(trial: ElectionTrial): ElectionOutcome {
     electedAt: null,
     electedTerm: null,
   };
-  const simulation = new Simulation(configOf(trial, { firstMs, lastHeartbeatAt, crashedAt }, seen));
+  const simulation = new Simulation(configOf(protocol, trial, { firstMs, lastHeartbeatAt, crashedAt }, seen));
   const result = simulation.run();
   const other = result.violations.find(({ property }) => property !== SUCCESSOR);
   if (other !== undefined) throw new Error(`seed ${trial.seed} violates ${other.property}: ${other.message}`);
@@ -129,6 +129,8 @@ interface Seen {
   electedTerm: number | null;
 }
 
+type ElectionTimer = Protocol<Raft>['onTimer']['election'];
+
 const SUCCESSOR = 'no successor yet';
 
 /**
@@ -159,26 +161,30 @@ function successorOf(first: string, seen: Seen): Invariant<Raft> {
  * earlier, its timer starts again with the same timeout. This happens on a slow network: with a latency of 100 ms and a
  * heartbeat interval of 75 ms, the first delayed heartbeat arrives 175 ms after the last instant one.
  */
-function electionTimerOf({ lastHeartbeatAt, crashedAt }: Timeline, seen: Seen): (node: RaftNode) => void {
-  return (node) => {
+function electionTimerOf(
+  { onTimer }: Protocol<Raft>,
+  { lastHeartbeatAt, crashedAt }: Timeline,
+  seen: Seen,
+): ElectionTimer {
+  return (node, payload, key) => {
     const { volatile } = node;
     const now = node.monotonic();
     if (node.id !== FIRST && now < crashedAt && now >= volatile.timerResetAt + volatile.electionTimeout) {
       seen.suspectedEarly ||= now >= lastHeartbeatAt;
       volatile.timerResetAt = now;
     }
-    onElectionTimer(node);
+    onTimer.election(node, payload, key);
   };
 }
 
-function configOf(trial: ElectionTrial, timeline: Timeline, seen: Seen): SimulationInput {
+function configOf(protocol: Protocol<Raft>, trial: ElectionTrial, timeline: Timeline, seen: Seen): SimulationInput {
   const { heartbeatMs } = trial;
   const { firstMs, crashedAt } = timeline;
   return {
     protocol: {
-      ...raft,
-      onTimer: { ...raft.onTimer, election: electionTimerOf(timeline, seen) },
-      invariants: [...(raft.invariants ?? []), successorOf(FIRST, seen)],
+      ...protocol,
+      onTimer: { ...protocol.onTimer, election: electionTimerOf(protocol, timeline, seen) },
+      invariants: [...(protocol.invariants ?? []), successorOf(FIRST, seen)],
     },
     nodes: trial.nodes,
     seed: trial.seed,

@@ -1,15 +1,16 @@
 import type { ExperimentContext } from '../../../harness/experiment/experiment.js';
 import { Bench } from '../../../harness/experiment/measure.js';
 import { type ElectionOutcome, electionTrial, type ElectionTrial } from './election-trial.js';
+import { raft } from '../../../protocols/raft/protocol.js';
 
 /** Runs election trials, accumulates their totals and reports progress. */
 export class Trials extends Bench {
   /** @param planned the number of trials in the whole experiment */
   constructor(
-    private readonly context: ExperimentContext,
+    protected override readonly context: ExperimentContext,
     private readonly planned: number,
   ) {
-    super();
+    super(context);
   }
 
   get seed(): string {
@@ -17,7 +18,7 @@ export class Trials extends Bench {
   }
 
   add(trial: ElectionTrial): ElectionOutcome {
-    const outcome = electionTrial(trial);
+    const outcome = electionTrial(trial, this.protocolFor(raft) as typeof raft);
     this.count(outcome);
     if (this.runs % 64 === 0) this.context.progress(this.runs / this.planned);
     return outcome;

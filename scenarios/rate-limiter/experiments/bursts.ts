@@ -2,7 +2,6 @@ import { ms, type Micros } from '../../../engine/index.js';
 import { appServer } from '../../../protocols/app-server/protocol.js';
 import { ALGORITHMS, type Algorithm } from '../../../protocols/rate-limiter/algorithms.js';
 import { rateLimiter } from '../../../protocols/rate-limiter/protocol.js';
-import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { barChart } from '../../../harness/experiment/chart.js';
 import { type Bench, benchExperiment, exactly, sampleSize } from '../../../harness/experiment/measure.js';
@@ -48,7 +47,7 @@ function admissions(bench: Bench, seed: string, algorithm: Algorithm, startMs: n
     })),
     until: '4s',
   });
-  const { result } = bench.run(simulationConfig(scenario, { seed }));
+  const { result } = bench.run(bench.configOf(scenario, seed));
   const calls = result.parts![1]!.histories().get('app')!;
   return calls.flatMap(({ type, time }) => (type === 'invoke' ? [time] : []));
 }

@@ -1,7 +1,6 @@
 import { ms, pow } from '../../../engine/index.js';
 import { appServer } from '../../../protocols/app-server/protocol.js';
 import { resilience } from '../../../protocols/resilience/protocol.js';
-import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { compareFrequency, percent, percentEstimate, Z_9999 } from '../../../harness/experiment/binomial.js';
 import { lineChart, seriesBy } from '../../../harness/experiment/chart.js';
@@ -52,7 +51,7 @@ function measure(bench: Bench, seed: string, requests: number, hasBudget: boolea
     history: 'measured',
     until: ms(20) * requests,
   });
-  const { latencies, parts } = bench.run(simulationConfig(scenario, { seed })).result;
+  const { latencies, parts } = bench.run(bench.configOf(scenario, seed)).result;
   const { ok, failed } = parts![1]!.total;
   return { hasBudget, x, failed: latencies.all.failed, load: (ok + failed) / requests };
 }

@@ -1,7 +1,6 @@
 import { ms, seconds } from '../../../engine/index.js';
 import { resilience, type ResilienceOptions } from '../../../protocols/resilience/protocol.js';
 import { pausedServer, RATE } from '../overload.js';
-import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import type { Chart } from '../../../harness/experiment/chart.js';
 import { compare } from '../../../harness/experiment/experiment.js';
@@ -52,7 +51,7 @@ function measure(bench: Bench, seed: string, runs: number, design: Design): Row 
     until: seconds(SECONDS),
   });
   const results = Array.from({ length: runs }, (_, i) => {
-    const [proxy, app] = bench.run(simulationConfig(scenario, { seed: `${seed}/${i}` })).result.parts!;
+    const [proxy, app] = bench.run(bench.configOf(scenario, `${seed}/${i}`)).result.parts!;
     return { proxy: proxy!, app: app! };
   });
   const final = (part: 'proxy' | 'app', metric: 'goodput' | 'offered' | 'throughput'): number =>

@@ -3,7 +3,6 @@ import { hash32 } from '../../../protocols/parts/hash.js';
 import { resolver } from '../../../protocols/resolver/protocol.js';
 import { serviceRegistry } from '../../../protocols/service-registry/protocol.js';
 import { discoverySystem } from '../../shared/discovery-system.js';
-import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { lineChart } from '../../../harness/experiment/chart.js';
 import { compare } from '../../../harness/experiment/experiment.js';
@@ -44,7 +43,7 @@ function failures(bench: Bench, seed: string, ttlMs: number): number {
     history: 'measured',
     until: ms(stopMs + 200),
   });
-  const { failed, unknown } = bench.run(simulationConfig(scenario, { seed })).result.latencies.all;
+  const { failed, unknown } = bench.run(bench.configOf(scenario, seed)).result.latencies.all;
   return failed + unknown;
 }
 

@@ -2,7 +2,6 @@ import { ms } from '../../../engine/index.js';
 import { hash32 } from '../../../protocols/parts/hash.js';
 import { primaryBackup } from '../../../protocols/primary-backup/protocol.js';
 import { sessionRouter, type SessionRouter } from '../../../protocols/session-router/protocol.js';
-import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario, type Scenario } from '../../../harness/schema/scenario.js';
 import { lineChart, seriesBy, type Chart } from '../../../harness/experiment/chart.js';
 import { compare } from '../../../harness/experiment/experiment.js';
@@ -96,7 +95,7 @@ function scenarioOf({ options }: Design, lag: number, pausesMs: readonly number[
 }
 
 function measure(bench: Bench, seed: string, rounds: number, design: Design, lag: number) {
-  const { history } = bench.run(simulationConfig(scenarioOf(design, lag, pauses(seed, rounds)), { seed })).result;
+  const { history } = bench.run(bench.configOf(scenarioOf(design, lag, pauses(seed, rounds)), seed)).result;
   const reads = history.filter(({ f }) => f === 'read');
   const [starts, ends] = [reads.filter(({ type }) => type === 'invoke'), reads.filter(({ type }) => type === 'ok')];
   const latency = Mean.of(ends.map(({ time }, i) => (time! - starts[i]!.time!) / ms(1))).mean;

@@ -1,8 +1,6 @@
-import { type HistoryEvent, Simulation } from '../../../engine/index.js';
-import { Digest } from '../../../engine/content/digest.js';
+import type { HistoryEvent } from '../../../engine/index.js';
 import { splitBrain, type SplitBrain } from '../../../protocols/split-brain/protocol.js';
 import { HEALED_AT, PARTITION_AT, partitioned } from '../workload.js';
-import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { barChart, type Chart } from '../../../harness/experiment/chart.js';
 import {
@@ -11,7 +9,7 @@ import {
   type ExperimentContext,
   type ExperimentReport,
 } from '../../../harness/experiment/experiment.js';
-import { Mean, sampleSize } from '../../../harness/experiment/measure.js';
+import { Bench, Mean, sampleSize } from '../../../harness/experiment/measure.js';
 
 /** The outcomes of the writes sent during the partition. */
 interface PartitionWrites {
@@ -46,17 +44,14 @@ export const sideBySide = defineExperiment({
   run: sideBySideReport,
 });
 
-function sideBySideReport({ seed, settings, progress }: ExperimentContext): ExperimentReport {
+function sideBySideReport(context: ExperimentContext): ExperimentReport {
+  const { seed, settings, progress } = context;
   const runs = settings['runs']!;
-  const digest = new Digest();
-  let events = 0;
+  const bench = new Bench(context);
   const measured = CONFIGURATIONS.map(({ way, quorum, fencing }, i) => {
     const outcomes: PartitionWrites[] = [];
     for (let run = 0; run < runs; run++) {
-      const result = runOnce(`${seed} ${run}`, quorum, fencing);
-      digest.text(result.digest);
-      events += result.events;
-      outcomes.push(result.outcome);
+      outcomes.push(runOnce(bench, `${seed} ${run}`, quorum, fencing));
       progress((i + (run + 1) / runs) / CONFIGURATIONS.length);
     }
     return { way, outcomes };
@@ -94,9 +89,7 @@ function sideBySideReport({ seed, settings, progress }: ExperimentContext): Expe
       'A write counts as lost if one leader acknowledged it and the other leader then overwrote it without having read it.',
       'With fencing alone, the two leaders depose each other until both reach the same epoch.',
     ],
-    digest: digest.toString(),
-    runs: runs * CONFIGURATIONS.length,
-    events,
+    ...bench.totals(),
   };
 }
 
@@ -117,18 +110,20 @@ function chartsOf(
   ];
 }
 
-function runOnce(seed: string, quorum: boolean, fencing: boolean) {
+function runOnce(bench: Bench, seed: string, quorum: boolean, fencing: boolean): PartitionWrites {
   const about = { name: 'split-brain/side-by-side', summary: 'one run', teaches: '' };
   const scenario = defineScenario(partitioned(about, { quorum, fencing }));
-  const simulation = new Simulation({
-    ...simulationConfig(scenario, { seed }),
+  const simulation = bench.simulation({
+    ...bench.configOf(scenario, seed),
     until: HEALED_AT,
     continueAfterViolation: true,
   });
-  const { digest, events, history, marks } = simulation.run();
+  const result = simulation.run();
+  bench.count(result);
+  const { history, marks } = result;
   const during = history.filter(({ time }) => time >= PARTITION_AT && time <= HEALED_AT);
   const { storage } = simulation.world.nodes.at(-1)!.durable as SplitBrain['durable'];
-  const outcome: PartitionWrites = {
+  return {
     smallerSide: during.filter((event) => event.type === 'ok' && isOnSmallerSide(event)).length,
     largerSide: during.filter((event) => event.type === 'ok' && !isOnSmallerSide(event)).length,
     lost: storage.writes - storage.value,
@@ -136,7 +131,6 @@ function runOnce(seed: string, quorum: boolean, fencing: boolean) {
     // Exclude the leader from before the partition.
     leaders: (marks.get('became-leader') ?? 0) - 1,
   };
-  return { digest, events, outcome };
 }
 
 function isOnSmallerSide({ node }: HistoryEvent): boolean {

@@ -1,4 +1,4 @@
-import { ms, pow, Simulation, TRUE_CLOCKS, type Micros } from '../../../engine/index.js';
+import { ms, pow, TRUE_CLOCKS, type Micros } from '../../../engine/index.js';
 import { swim, type Swim } from '../../../protocols/swim/protocol.js';
 import { logScale } from '../../../protocols/swim/shape.js';
 import { lineChart } from '../../../harness/experiment/chart.js';
@@ -32,18 +32,20 @@ function watch(
   see: (mark: string, member: unknown, periods: number) => boolean,
 ): void {
   const periodsAt = (time: Micros): number => Math.floor(time / PERIOD) - 1;
-  const result = new Simulation({
-    protocol: swim,
-    nodes,
-    seed,
-    options: { probing, staggered: false },
-    clocks: TRUE_CLOCKS,
-    network: { latency: { constant: ms(5) } },
-    faults: [{ do: 'crash', target: Array.from({ length: victims }, (_, i) => `n${i + 1}`), at: 1 }],
-    until: 200 * PERIOD,
-    observer: ({ kind, name, body, time }) =>
-      kind === 'mark' && see(name!, body, periodsAt(time)) ? 'stop' : undefined,
-  }).run();
+  const result = bench
+    .simulation({
+      protocol: swim,
+      nodes,
+      seed,
+      options: { probing, staggered: false },
+      clocks: TRUE_CLOCKS,
+      network: { latency: { constant: ms(5) } },
+      faults: [{ do: 'crash', target: Array.from({ length: victims }, (_, i) => `n${i + 1}`), at: 1 }],
+      until: 200 * PERIOD,
+      observer: ({ kind, name, body, time }) =>
+        kind === 'mark' && see(name!, body, periodsAt(time)) ? 'stop' : undefined,
+    })
+    .run();
   if (result.ending !== 'stopped') throw new Error(`a crash among ${nodes} nodes was not detected: ${result.ending}`);
   bench.count(result);
 }

@@ -4,7 +4,6 @@ import {
   ms,
   type RunResult,
   seconds,
-  Simulation,
   type SimulationInput,
   type TraceEvent,
 } from '../../../engine/index.js';
@@ -61,10 +60,11 @@ type Run = (config: Omit<SimulationInput, 'seed' | 'until'>) => {
   readonly events: readonly TraceEvent[];
 };
 
-function report({ seed, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
+function report(context: ExperimentContext): ExperimentReport {
+  const { seed, progress } = context;
+  const bench = new Bench(context);
   const run: Run = (config) => {
-    const result = new Simulation({ ...config, seed, until: BEGUN + DOWNTIME + seconds(1), trace: 'events' }).run();
+    const result = bench.simulation({ ...config, seed, until: BEGUN + DOWNTIME + seconds(1), trace: 'events' }).run();
     bench.count(result);
     const events = Array.from({ length: result.trace!.length }, (_, i) => result.trace!.event(i + 1));
     return { result, events };

@@ -1,4 +1,4 @@
-import { ms, seconds, Simulation } from '../../../engine/index.js';
+import { ms, seconds } from '../../../engine/index.js';
 import { twoGenerals } from '../../../protocols/two-generals/protocol.js';
 import { compareFrequency, percent, percentEstimate } from '../../../harness/experiment/binomial.js';
 import { wilson, Z_95 } from '../../../harness/statistics.js';
@@ -67,17 +67,19 @@ function simulate(cell: Cell, runs: number, seed: string, bench: Bench): Counts 
   let both = 0;
   let alone = 0;
   for (let i = 0; i < runs; i++) {
-    const result = new Simulation({
-      protocol: twoGenerals,
-      nodes: ['a', 'b'],
-      seed: `${seed} ${loss} ${messengers} ${acknowledgements} ${i}`,
-      options: { messengers, acknowledgements },
-      network: { loss, latency: { uniform: [ms(1), ms(10)] } },
-      until: seconds(2),
-      // One general attacking alone is a violation, but this experiment counts how often that happens, so let the run
-      // finish.
-      continueAfterViolation: true,
-    }).run();
+    const result = bench
+      .simulation({
+        protocol: twoGenerals,
+        nodes: ['a', 'b'],
+        seed: `${seed} ${loss} ${messengers} ${acknowledgements} ${i}`,
+        options: { messengers, acknowledgements },
+        network: { loss, latency: { uniform: [ms(1), ms(10)] } },
+        until: seconds(2),
+        // One general attacking alone is a violation, but this experiment counts how often that happens, so let the run
+        // finish.
+        continueAfterViolation: true,
+      })
+      .run();
     const attackers = result.marks.get('attack') ?? 0;
     if (attackers === 2) both++;
     if (attackers === 1) alone++;

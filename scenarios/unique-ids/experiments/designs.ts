@@ -1,7 +1,6 @@
 import { ms, seconds, type History, type RunResult } from '../../../engine/index.js';
 import { raft } from '../../../protocols/raft/protocol.js';
 import { uniqueIds, type UniqueIds } from '../../../protocols/unique-ids/protocol.js';
-import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario, type SystemDefinition } from '../../../harness/schema/scenario.js';
 import { barChart } from '../../../harness/experiment/chart.js';
 import { compare, type ExperimentReport } from '../../../harness/experiment/experiment.js';
@@ -67,7 +66,7 @@ function simulate(
     faults,
     until: seconds(START + duration + 0.1),
   });
-  return bench.run(simulationConfig(scenario, { seed })).result;
+  return bench.run(bench.configOf(scenario, seed)).result;
 }
 
 /** Returns the percentage of ids that are lower than an id which had been returned before they were requested. */

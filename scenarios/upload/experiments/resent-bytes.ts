@@ -1,7 +1,6 @@
 import { ms, type Observer } from '../../../engine/index.js';
 import { raft } from '../../../protocols/raft/protocol.js';
 import { upload } from '../../../protocols/upload/protocol.js';
-import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { lineChart, seriesBy } from '../../../harness/experiment/chart.js';
 import { compare, type Comparison } from '../../../harness/experiment/experiment.js';
@@ -59,7 +58,7 @@ function measure(bench: Bench, seed: string, part: number, received: number): Ro
   const observer: Observer = ({ name, body }) => {
     if (name === 'uploaded') resent = (body as { resentBytes: number }).resentBytes / MB;
   };
-  bench.run({ ...simulationConfig(scenario, { seed }), observer });
+  bench.run({ ...bench.configOf(scenario, seed), observer });
   return { part, received, resent, expected: (received % part) + Math.min(WASTED, FILE - received) };
 }
 

@@ -83,7 +83,7 @@ describe('quorum/pbs with parameters', () => {
 
   it('detects a protocol that waits for more acknowledgements than the model', () => {
     const setting = { ...PBS_SETTINGS[2]!, ts: [0], w: 2 };
-    const counts = measureVisibility(new Bench(), setting, 500, '1', () => undefined);
+    const counts = measureVisibility(new Bench({ progress: () => undefined }), setting, 500, '1', () => undefined);
     const model = sampleModel(LNKD_DISK, { ...setting, w: 1 }, 10_000, '1');
     const wrong = failing({ comparisons: [...againstModel(counts, model), ...latenciesAgainstModel(counts, model)] });
     expect(wrong.join('\n')).toMatch(/after 0 ms.*\n.*p50 write latency/);

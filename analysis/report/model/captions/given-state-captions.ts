@@ -3,6 +3,7 @@ import { listed, subject } from '../../../../protocols/parts/narration.js';
 import { givenStateName } from '../../../../scenarios/introductions.js';
 import type { RunModel } from '../run-model.js';
 import type { CaptionDraft } from './caption.js';
+import { originalInTrace } from '../../../../engine/protocol/original-name.js';
 
 type Words = Pick<CaptionDraft, 'text' | 'note'>;
 
@@ -30,9 +31,10 @@ export function possibleStateCaption({ record: { header, footer }, events, lastA
 
 /** The first caption of a run with a given state. A built-in example also says where to type another state. */
 export function givenStateOpening(model: RunModel): Words {
-  const { scenario, protocol, settings } = model.record.header;
+  const { scenario, settings } = model.record.header;
   const words = possibleStateCaption(model) ?? { text: 'The run starts from the given state' };
-  const isExample = scenario === givenStateName(protocol) && settings?.['state'] === undefined;
+  const isExample =
+    scenario === givenStateName(originalInTrace(model.record.header)) && settings?.['state'] === undefined;
   return isExample ? { ...words, note: `${words.note ?? ''} ${WHERE_TO_TYPE}`.trim() } : words;
 }
 

@@ -7,6 +7,7 @@ import { Glossary } from '../captions/glossary.js';
 import type { OperationSpan } from '../operations.js';
 import type { RunModel } from '../run-model.js';
 import { partitionsOf, requestState, requestText, sideScores, verdictAt, writeFates } from './store-score.js';
+import { originalInTrace } from '../../../../engine/protocol/original-name.js';
 
 export interface TitledRun {
   readonly title: string;
@@ -113,7 +114,7 @@ function lacksMajority(model: RunModel, operation: OperationSpan): boolean {
   const { beginsAt, abandonedAt = Infinity } = operation;
   const isCutOff = partitionsOf(model).some((band) => band.beginsAt < beginsAt && abandonedAt < band.endsAt);
   const side = sideScores(model, beginsAt).find(({ requests }) => requests.includes(operation));
-  return model.record.header.protocol === 'raft' && isCutOff && side?.name === 'minority';
+  return originalInTrace(model.record.header) === 'raft' && isCutOff && side?.name === 'minority';
 }
 
 /** A client asks the node with its own index first, so any other node needs an explanation. */

@@ -8,6 +8,7 @@ import { PACKAGE_ROOT } from '../../../../base/node/package-root.js';
 import type { Study } from '../plan.js';
 import type { Excerpts } from './log-excerpts.js';
 import { seriesFiles } from '../../../input/loading/imported-files.js';
+import { settingFiles } from '../../../../harness/schema/protocol-settings.js';
 
 /** The files on which a study's results depend. All paths are absolute. */
 export interface StudySources {
@@ -46,7 +47,10 @@ export function namedFiles(study: Study, studyFile: string): Record<'scenarios' 
   const besideStudy = (name: string): string => resolve(studyFile, '..', name);
   const names = configurations.slice(tracePlans.length).map(({ scenario }) => scenario);
   const scenarios = names.filter((name) => isYaml(name) || isCodeFile(name));
-  const protocols = tracePlans.map(({ protocol }) => protocol.protocol).filter(isCodeFile);
+  const protocols = [
+    ...tracePlans.map(({ protocol }) => protocol.protocol).filter(isCodeFile),
+    ...configurations.flatMap(({ settings }) => settingFiles(settings)),
+  ];
   const logs = tracePlans.flatMap(({ fleet }) => [...(fleet.trace.file ?? []), fleet.geography?.file ?? []].flat());
   return {
     scenarios: [...new Set(scenarios)].map((name) => resolve(paths.get(name) ?? storedPath(name))),

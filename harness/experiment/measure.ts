@@ -41,13 +41,13 @@ export class Bench {
     return this.context.protocolFor?.(usual) ?? usual;
   }
 
-  /** Returns the configuration of a scenario's run. A composed system can get another protocol only in this way. */
+  /** Returns the configuration of a scenario's run, with `protocolFor` applied to each of its parts. */
   configOf(scenario: Scenario, seed: string): SimulationInput {
     const { protocolFor } = this.context;
     return simulationConfig(protocolFor === undefined ? scenario : withProtocols(scenario, protocolFor), { seed });
   }
 
-  /** Creates a simulation, for a caller that runs and counts it itself. */
+  /** Creates a simulation for the caller to run and count. A composed system must already have its protocols. */
   simulation(config: SimulationInput): Simulation {
     const { protocol } = config;
     return new Simulation(isComposed(protocol) ? config : { ...config, protocol: this.protocolFor(protocol) });

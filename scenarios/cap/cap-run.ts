@@ -9,6 +9,7 @@ import {
   type RunResult,
   Simulation,
   type SimulationInput,
+  UsageError,
 } from '../../engine/index.js';
 import { availability, type Period, type PinnedOperation, pinnedOperationsOf } from './availability.js';
 import { CUT_DURATION, type Cut } from './cuts.js';
@@ -205,5 +206,9 @@ export function runUntilCut(config: SimulationInput): Simulation {
 }
 
 export function runToEnd(config: SimulationInput): RunResult {
-  return new Simulation({ ...config, continueAfterViolation: true }).run();
+  const result = new Simulation({ ...config, continueAfterViolation: true }).run();
+  // A store has no invariants here. If the handler of a fork throws, its silence must not pass for consistency.
+  const [violation] = result.violations;
+  if (violation === undefined || config.protocol.forkOf === undefined) return result;
+  throw new UsageError('cap', `cap cannot measure ${config.protocol.name}: ${violation.message}`, 'fuzz it to find the cause');
 }

@@ -87,7 +87,8 @@ function wrongName(target: string, { set = {}, bug }: Flags): string | null {
   if (bug !== undefined && bug !== 'NAME' && bug !== 'none' && !(bug in found.protocol.bugs))
     return `${found.protocol.name} has no bug ${bug}`;
   try {
-    if (found.kind === 'scenario') withSettings(found, set);
+    // The reader's own protocol may have further options.
+    if (found.kind === 'scenario' && set['protocol'] === undefined) withSettings(found, set);
     return null;
   } catch (error) {
     return (error as Error).message;

@@ -13,7 +13,6 @@ import { CUTS, type CutName } from '../../../scenarios/cap/cuts.js';
 import { capProtocols, type CapProtocol } from '../../../scenarios/cap/protocols.js';
 import { capStores, type CapStore } from '../../../scenarios/cap/store.js';
 import type { Executor } from '../../workers/pool/executor.js';
-import { definedFields } from '../../../base/maps.js';
 
 /** The measurements of one subject in one configuration, which arrive one job at a time. */
 export interface Measurement {
@@ -60,8 +59,9 @@ export class StoreMeasurement implements Measurement {
         `${store.protocol.name} has no planted bug ${JSON.stringify(bug)}`,
         nearest(bug, bugs),
       );
-    const words = Object.entries(definedFields({ protocol, bug })).map((pair) => pair.join('='));
-    this.store = { ...store, configuration: [store.configuration, ...words].join(', ') };
+    const configuration = bug === undefined ? store.configuration : `${store.configuration}, bug=${bug}`;
+    // The jobs do the measuring. This store only labels their results.
+    this.store = { ...store, configuration, protocol: { ...store.protocol, name: protocol ?? store.protocol.name } };
     this.name = store.protocol.name;
     this.isDefault = store === (own.find(({ isDefault }) => isDefault === true) ?? own[0]);
   }
@@ -132,7 +132,12 @@ export class ScenarioMeasurement implements Measurement {
     // Without faults in the scenario, the report has no note that they were left out.
     const calm = { ...settings, faults: '[]' };
     const report = await executor.submit({ kind: 'cap-scenario', target: subject.scenario, settings: calm, seeds });
-    return { ...report, store: subject.name, configuration: [subject.configuration, ...words].join(', ') };
+    const others = words.filter((word) => !word.startsWith('protocol='));
+    return {
+      ...report,
+      store: settings['protocol'] ?? subject.name,
+      configuration: [subject.configuration, ...others].join(', '),
+    };
   }
 
   costsJobs(): CapJob[] {

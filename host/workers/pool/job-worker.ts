@@ -15,6 +15,7 @@ import { watchOwnCode } from './own-code-watch.js';
 import { restrictProcess } from './protocol-process.js';
 import { serializeError } from './serialize-error.js';
 import { threadId } from './thread-time.js';
+import { settingFiles } from '../../../harness/schema/protocol-settings.js';
 
 // The worker thread runs one job at a time. The main thread monitors it through this shared memory.
 const { progress, permitted, isReused } = workerData as {
@@ -66,7 +67,7 @@ port.on('message', (job: RunningJob | typeof FORGET_SCENARIOS) => {
   }
   printed.chars = 0;
   const targets = 'targets' in job ? job.targets : 'target' in job ? [job.target] : [];
-  recorder.begin(targets);
+  recorder.begin([...targets, ...('settings' in job ? settingFiles(job.settings) : [])]);
   void runJob(job, context).then(
     (result) => {
       // The pool may terminate this thread as soon as it has the result.

@@ -97,10 +97,10 @@ function placer(design: Design, count: number): (key: number) => string {
   return (key) => initialShard(options, shards, ring, nameOf(design, key));
 }
 
-function configOf(seed: string, design: Design, load: Load, requests: number): SimulationInput {
+function configOf(bench: Bench, seed: string, design: Design, load: Load, requests: number): SimulationInput {
   const parts = layOut({
-    route: { protocol: shardRouter, uses: { shards: 'db' }, options: design.options },
-    db: { protocol: raft, copies: SHARDS },
+    route: { protocol: bench.protocolFor(shardRouter), uses: { shards: 'db' }, options: design.options },
+    db: { protocol: bench.protocolFor(raft), copies: SHARDS },
   });
   const writes = load.keys.map((key) => ({ request: 'write', args: { key: nameOf(design, key), value: key } }));
   const operations = writes.map((write, i) => ({ ...write, weight: load.weight(load.keys[i]!) }));
@@ -118,7 +118,7 @@ function configOf(seed: string, design: Design, load: Load, requests: number): S
 
 /** Returns the percentage of the requests that the busiest shard received, and the value that the load predicts. */
 function hottestShare(bench: Bench, seed: string, design: Design, load: Load, requests: number) {
-  const { result } = bench.run(configOf(seed, design, load, requests));
+  const { result } = bench.run(configOf(bench, seed, design, load, requests));
   const histories = result.parts!.find(({ name }) => name === 'db')!.histories();
   const received = [...histories.values()].map((history) => history.filter(({ type }) => type === 'invoke').length);
   const place = placer(design, SHARDS);

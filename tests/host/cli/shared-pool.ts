@@ -3,6 +3,8 @@ import { getOrInsert } from '../../../base/maps.js';
 import { codeVersion } from '../../../host/input/loading/code-version.js';
 import type { SubmitOptions } from '../../../host/workers/pool/executor.js';
 import type { Job, ResultOf } from '../../../host/workers/pool/jobs.js';
+import { settingFiles } from '../../../harness/schema/protocol-settings.js';
+import { isCodeFile } from '../../../harness/code-file.js';
 
 const { WorkerPool } = (await import(new URL('../../../dist/cli/main.js', import.meta.url).href)) as typeof Main;
 
@@ -24,7 +26,7 @@ class ReusablePool extends WorkerPool {
 
   override submit<J extends Job>(job: J, options?: SubmitOptions): Promise<ResultOf<J>> {
     if (isBuiltIn(job)) return builtInPool.submit(job, options);
-    for (const target of cachedTargets(job))
+    for (const target of [...cachedTargets(job), ...forksOf(job)])
       if (!this.cachedHere.has(target)) this.cachedHere.set(target, codeVersion(target));
     return super.submit(job, options);
   }
@@ -34,7 +36,14 @@ class ReusablePool extends WorkerPool {
   }
 }
 
+/** Returns the files of the protocols that a job puts in place of a scenario's own. */
+function forksOf(job: Job): readonly string[] {
+  if ('protocol' in job && isCodeFile(job.protocol)) return [job.protocol];
+  return settingFiles('settings' in job ? job.settings : 'repro' in job ? job.repro?.settings : undefined);
+}
+
 function isBuiltIn(job: Job): boolean {
+  if (forksOf(job).length > 0) return false;
   const targets = 'target' in job ? [job.target] : cachedTargets(job);
   return targets.length === 0 ? BUILT_IN_KINDS.includes(job.kind) : targets.every((one) => CATALOGUE_NAME.test(one));
 }

@@ -79,16 +79,22 @@ export function scenarioTitle(name: string): string {
   return name.split('/').slice(1).map(titleOf).join(': ');
 }
 
-/** Returns the title of a run: `Raft: Happy path` for `raft/happy-path`. A user's scenario keeps its name. */
+/** Returns the title of a run: `Raft: Happy path` for `raft/happy-path`. A user's scenario keeps its name, and a fork is named too. */
 export function runTitle({
   scenario,
   file,
+  protocol,
+  forkOf,
 }: {
   readonly scenario: string;
   readonly file?: string | undefined;
+  readonly protocol?: string;
+  readonly forkOf?: string;
 }): string {
   const [group = '', own] = scenario.split('/');
-  return file !== undefined || own === undefined ? scenario : `${groupTitle(group)}: ${scenarioTitle(scenario)}`;
+  if (file !== undefined || own === undefined) return scenario;
+  const title = `${groupTitle(group)}: ${scenarioTitle(scenario)}`;
+  return forkOf === undefined ? title : `${title}, with ${protocol}`;
 }
 
 function titleOf(own: string): string {

@@ -135,6 +135,7 @@ function readHeader(header: UnknownRecord, events: readonly TraceEvent[]): Trace
     scenario: text('scenario', 'unnamed run'),
     ...(typeof header['file'] === 'string' ? { file: header['file'] } : {}),
     protocol: text('protocol', '?'),
+    ...(typeof header['forkOf'] === 'string' ? { forkOf: header['forkOf'] } : {}),
     seed: text('seed', '?'),
     ...(typeof header['bug'] === 'string' ? { bug: header['bug'] } : {}),
     settings,

@@ -74,12 +74,12 @@ function requireUserHandlers(target: string, { protocol }: Pick<Scenario, 'proto
 /** Returns the scenarios that run a built-in protocol, with that protocol loaded from its source files. */
 function withSourceOf(name: string, scenarios: readonly Scenario[], loaders: InstrumentingLoaders): Scenario[] {
   const file = sourceOf(name);
-  // The package has a few source files for the manual's links, but not their imports.
+  // The package has the protocols' source for forks, but not that of the engine, which they import.
   if (!existsSync(new URL('../protocols/built-in.ts', dist)))
     throw new UsageError(
       'mutate',
-      `the source code of ${name} is not included in this installation`,
-      'run the command in a checkout of splitbrain',
+      `an installation cannot mutate the built-in protocol ${name}`,
+      `mutate a fork: splitbrain new my-${name} --from ${name} && splitbrain mutate my-${name}/scenario.ts`,
     );
   let exported: readonly AnyProtocol[];
   try {

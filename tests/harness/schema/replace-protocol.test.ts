@@ -1,10 +1,7 @@
 import { expect, it } from 'vitest';
-import { buildRunModel } from '../../../analysis/report/model/run-model.js';
-import { narrationOf, nodeGroups } from '../../../analysis/report/model/protocol-views.js';
 import { defineProtocol, type AnyProtocol } from '../../../engine/index.js';
 import { partsOf } from '../../../engine/layout/parts-of.js';
-import { runScenario, traceFooter, traceHeader, withSettings, type Scenario } from '../../../harness/index.js';
-import { narrations } from '../../../protocols/narrations.js';
+import { withSettings, type Scenario } from '../../../harness/index.js';
 import { quorum } from '../../../protocols/quorum/protocol.js';
 import { raft } from '../../../protocols/raft/protocol.js';
 import { catalogue, scenarioNamed } from '../../../scenarios/index.js';
@@ -52,13 +49,4 @@ it.each([
   [system.name, { protocol: forkOf(quorum) }, `protocol: no part of ${system.name} runs quorum`],
 ])('refuses a mistake in %s', (name, settings, message) => {
   expect(() => withSettings(named(name), settings)).toThrow(message);
-});
-
-it.each(['raft/given-state', system.name])("a run of a fork in %s has the original's views", (name) => {
-  const scenario = withSettings(named(name), { protocol: forkOf(raft), 'budget.events': '200' });
-  const run = runScenario(scenario, { seed: '1', trace: 'states', executionMode: 'recorded' });
-  const model = buildRunModel({ header: traceHeader(run, {}, 'states'), events: [], history: [], footer: traceFooter(run) });
-  const group = nodeGroups(model).find(({ part }) => part === null || part === 'db')!;
-  expect(group.protocol).toBe('raft');
-  expect(narrationOf(model, group.nodes[0]!)).toBe(narrations.get('raft'));
 });

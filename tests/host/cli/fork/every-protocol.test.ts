@@ -9,6 +9,8 @@ import { builtInScenario } from '../../../../host/input/loading/choose-scenario.
 import { catalogue } from '../../../../scenarios/index.js';
 import { ReaderProject } from '../../../docs/reader-project.js';
 import { NIGHTLY } from '../../../optional.js';
+import { editOf } from '../../../docs/shown-edits.js';
+import { fencesOf } from '../../../tidy/repository.js';
 
 /* Forks every protocol into a project that has installed the tarball, and compiles the forks with `tsc --init`'s settings. */
 
@@ -28,11 +30,23 @@ beforeAll(async () => {
     ownPairs.push([fork.name, fork.scenario]);
     for (const [file, text] of Object.entries(newForkFiles(fork))) project.write(join(fork.name, file), text);
   }
+  writeVariantOfGuide();
   const compilerOptions = { rootDir: '.', outDir: 'out', declaration: false, declarationMap: false, sourceMap: false };
   project.write('forks.json', JSON.stringify({ extends: './tsconfig.json', compilerOptions, include: ['my-*/**/*'] }));
   compiled = project.type(`${TSC} --project forks.json --strict --pretty false`);
 }, 300_000);
 afterAll(() => project.remove());
+
+/** The guide's variant of Raft has two more options. */
+function writeVariantOfGuide(): void {
+  const page = 'docs/guides/forks.md';
+  const edits = fencesOf(page, readFileSync(join(root, page), 'utf8')).flatMap((fence) => editOf(fence) ?? []);
+  const files = newForkFiles({ name: 'my-variant', original: 'raft', scenario: 'raft/stormy' });
+  for (const [file, text] of Object.entries(files)) {
+    const edit = edits.find((one) => one.file === `my-raft/${file}`);
+    project.write(join('my-variant', file), edit?.apply(text) ?? text);
+  }
+}
 
 /** Returns the pairs in which the fork did not run, or ran differently. */
 function differences(pairs: readonly Pair[], events: number): unknown[] {

@@ -43,7 +43,9 @@ export function capitalized(text: string): string {
 /** Removes the punctuation of a list or a mapping, and separates a duration from its unit. */
 function valueInWords(value: string): string {
   const words = /^[[{]/.test(value) ? value.replaceAll(/[[\]{}":,]+/g, ' ').trim() || 'none' : value;
-  return words.replaceAll(/\b(\d+)(us|ms|s|min|h|d)\b/g, '$1 $2').replace(/^(?:.*\/)?(.+)\.[a-z]{2,5}$/, '$1');
+  // Each fork has a `protocol.ts`, so its folder names it.
+  const named = words.replace(/^(?:.*\/)?(\w[\w-]*)\/protocol\.ts$/, '$1');
+  return named.replaceAll(/\b(\d+)(us|ms|s|min|h|d)\b/g, '$1 $2').replace(/^(?:.*\/)?(.+)\.[a-z]{2,5}$/, '$1');
 }
 
 export function settingInWords(key: string, value: string): string {

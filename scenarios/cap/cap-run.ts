@@ -210,5 +210,9 @@ export function runToEnd(config: SimulationInput): RunResult {
   // A store has no invariants here. If the handler of a fork throws, its silence must not pass for consistency.
   const [violation] = result.violations;
   if (violation === undefined || config.protocol.forkOf === undefined) return result;
-  throw new UsageError('cap', `cap cannot measure ${config.protocol.name}: ${violation.message}`, 'fuzz it to find the cause');
+  throw new UsageError(
+    'cap',
+    `cap cannot measure ${config.protocol.name}: ${violation.message}`,
+    'fuzz it to find the cause',
+  );
 }

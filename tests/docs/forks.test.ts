@@ -58,7 +58,10 @@ describe(page, () => {
       const deviation = Math.sqrt(meanOf(model.map((value) => (value - expected) ** 2)));
       const error = Math.sqrt(1 / SEEDS + 1 / MODEL_SAMPLES);
       expect(Math.abs(mean! - expected)).toBeLessThan(Z * deviation * error);
-      for (const [fraction, value] of [[0.5, median!], [0.95, p95!]] as const) {
+      for (const [fraction, value] of [
+        [0.5, median!],
+        [0.95, p95!],
+      ] as const) {
         const below = model.filter((one) => one <= value).length / MODEL_SAMPLES;
         expect(Math.abs(below - fraction)).toBeLessThan(Z * Math.sqrt(fraction * (1 - fraction)) * error);
       }

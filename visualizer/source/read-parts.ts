@@ -45,7 +45,8 @@ function areRecords(value: unknown, strings: readonly string[], numbers: readonl
 }
 
 function isPart(part: unknown): part is TracePart {
-  if (!isRecord(part) || !isStrings([part['name'], part['protocol'], part['forkOf'] ?? '', part['termName'] ?? ''])) return false;
+  if (!isRecord(part) || !isStrings([part['name'], part['protocol'], part['forkOf'] ?? '', part['termName'] ?? '']))
+    return false;
   const { uses, copies } = part;
   return isRecord(uses) && Object.values(uses).every(isStrings) && isListOf(copies, isCopy) && copies.length > 0;
 }

@@ -141,7 +141,9 @@ function electionCaption(step: RaftStep): StepCaption {
 }
 
 /** Says so if the election restriction (§5.4.1) denies a majority to the candidate that has deposed a leader. */
-function hopelessRivalText({ message, nodes, after }: RaftStep): string | null {
+function hopelessRivalText({ message, nodes, after, marks }: RaftStep): string | null {
+  // A planted bug or a fork may lack the restriction.
+  if (marks.has('vote-granted')) return null;
   const rival = nodes.find(({ id }) => id === message?.sender);
   if (rival?.volatile?.role !== 'candidate' || rival.durable.currentTerm !== after.durable.currentTerm) return null;
   const supporters = nodes.filter((node) => !isOlder(lastEntryOf(rival), lastEntryOf(node))).map(({ id }) => id);

@@ -1,4 +1,4 @@
-import { hash } from 'node:crypto';
+import alea from 'seedrandom/lib/alea.js';
 
 /*
  * A model of the failover in docs/guides/forks.md, written from Figure 2 of the Raft paper. It shares no code with the
@@ -101,7 +101,6 @@ function observe(server: Server, term: number): void {
 
 /** Returns the downtimes of independent failovers. */
 export function modelDowntimes(timeouts: Timeouts, samples: number): number[] {
-  let draws = 0;
-  const random = (): number => Number.parseInt(hash('md5', String(draws++)).slice(0, 12), 16) / 2 ** 48;
+  const random = alea('failover');
   return Array.from({ length: samples }, () => new Failover(timeouts, random).downtime());
 }

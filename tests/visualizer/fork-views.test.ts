@@ -33,3 +33,14 @@ it("a part that runs a fork has the original's figure", () => {
   expect(model.parts.find(({ name }) => name === 'db')?.protocol).toBe('mine');
   expect(nodeGroups(model).find(({ part }) => part === 'db')?.protocol).toBe('raft');
 });
+
+it('no caption says that a candidate cannot win, if the deposed leader votes for it', () => {
+  const stale = {
+    state: JSON.stringify({ n1: '1 1, leader', n2: '1 1', n3: '1' }),
+    nodeOptions: JSON.stringify({ n3: { electionTimeoutMsMin: 20, electionTimeoutMsMax: 20 } }),
+  };
+  const deposal = (bug: string): string | undefined =>
+    captionsOf(shown('raft/given-state', { ...stale, bug })).find(({ text }) => text.includes('steps down'))?.text;
+  expect(deposal('none')).toContain('too old to win');
+  expect(deposal('skips-log-check')).toBe('n1 learns of the newer term 2 and steps down as leader');
+});

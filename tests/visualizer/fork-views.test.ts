@@ -37,10 +37,10 @@ it("a part that runs a fork has the original's figure", () => {
 it('no caption says that a candidate cannot win, if the deposed leader votes for it', () => {
   const stale = {
     state: JSON.stringify({ n1: '1 1, leader', n2: '1 1', n3: '1' }),
-    nodeOptions: JSON.stringify({ n3: { electionTimeoutMsMin: 20, electionTimeoutMsMax: 20 } }),
+    nodeOptions: JSON.stringify({ n3: { electionTimeoutMsMin: 50, electionTimeoutMsMax: 50 } }),
   };
   const deposal = (bug: string): string | undefined =>
     captionsOf(shown('raft/given-state', { ...stale, bug })).find(({ text }) => text.includes('steps down'))?.text;
   expect(deposal('none')).toContain('too old to win');
-  expect(deposal('skips-log-check')).toBe('n1 learns of the newer term 2 and steps down as leader');
+  expect(deposal('skips-log-check')).toBe('n1 learns of the newer term 2 and steps down as leader.');
 });

@@ -7,7 +7,6 @@ import { lcr } from '../../../../protocols/lcr/protocol.js';
 import { raft } from '../../../../protocols/raft/protocol.js';
 import { catalogue, scenarioNamed } from '../../../../scenarios/index.js';
 import { readTree } from '../../../tidy/repository.js';
-import { NIGHTLY } from '../../../optional.js';
 
 const experiments = catalogue.filter((entry): entry is Experiment => entry.kind === 'experiment');
 
@@ -21,7 +20,6 @@ function forkOf(original: AnyProtocol, changes: Partial<AnyProtocol> = {}): AnyP
 
 it.each(experiments.map((one) => [one.name, one] as const))(
   '%s runs the fork of its protocol',
-  NIGHTLY,
   (name, experiment) => {
     let hasStarted = false;
     const volatile = (): never => {

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
 import { Workplace } from '../host/cli/workplace.js';
+import { NIGHTLY } from '../optional.js';
 import { fencesOf } from '../tidy/repository.js';
 import { modelDowntimes } from './election-model.js';
 import { editOf } from './shown-edits.js';
@@ -45,7 +46,7 @@ describe(page, () => {
     itMatchesShownOutput(fence, place);
   }
 
-  it("the table has the study's results, which agree with the model", { timeout: 300_000 }, async () => {
+  it("the table has the study's results, which agree with the model", { ...NIGHTLY, timeout: 300_000 }, async () => {
     const { output } = await splitbrain('study elections.yaml --out elections --json', place);
     const { scenarios } = JSON.parse(output) as { scenarios: Row[] };
     expect(scenarios.length).toBe(6);

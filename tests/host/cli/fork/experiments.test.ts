@@ -18,24 +18,21 @@ function forkOf(original: AnyProtocol, changes: Partial<AnyProtocol> = {}): AnyP
   return defineProtocol<object>({ ...original, name: 'mine', forkOf: original.name, ...changes } as never);
 }
 
-it.each(experiments.map((one) => [one.name, one] as const))(
-  '%s runs the fork of its protocol',
-  (name, experiment) => {
-    let hasStarted = false;
-    const volatile = (): never => {
-      hasStarted = true;
-      throw new Error('the fork has started');
-    };
-    const sizes = Object.entries(experiment.settings).filter(([, { valid }]) => valid?.min === 1);
-    const context = contextOf(experiment, Object.fromEntries(sizes.map(([setting]) => [setting, '1'])));
-    // Nothing after the fork's first run is of interest.
-    const progress = (): void => void (hasStarted && volatile());
-    const run = (): unknown =>
-      runWithProtocol(experiment, { ...context, progress }, forkOf(experiment.protocol, { volatile }));
-    expect(run).toThrow(`${name} cannot measure mine`);
-    expect(hasStarted).toBe(true);
-  },
-);
+it.each(experiments.map((one) => [one.name, one] as const))('%s runs the fork of its protocol', (name, experiment) => {
+  let hasStarted = false;
+  const volatile = (): never => {
+    hasStarted = true;
+    throw new Error('the fork has started');
+  };
+  const sizes = Object.entries(experiment.settings).filter(([, { valid }]) => valid?.min === 1);
+  const context = contextOf(experiment, Object.fromEntries(sizes.map(([setting]) => [setting, '1'])));
+  // Nothing after the fork's first run is of interest.
+  const progress = (): void => void (hasStarted && volatile());
+  const run = (): unknown =>
+    runWithProtocol(experiment, { ...context, progress }, forkOf(experiment.protocol, { volatile }));
+  expect(run).toThrow(`${name} cannot measure mine`);
+  expect(hasStarted).toBe(true);
+});
 
 it('experiments create their runs with a Bench, which replaces the protocol', () => {
   const direct = [...readTree()]

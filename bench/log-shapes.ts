@@ -1,15 +1,9 @@
-// Measures how often the count of a study covers the true downtime, on generated logs with gaps and other irregularities.
+// Measures how often the count of a study covers the truth, on generated logs with gaps and other irregularities.
 import { isDeepStrictEqual } from 'node:util';
 import { median } from '../harness/statistics.js';
-import {
-  countedDowntimeSeconds,
-  eventsOf,
-  knownLog,
-  SUBJECTS,
-  trueDowntimeSeconds,
-  type LogSubject,
-} from './links/known-logs.js';
-import { HELD_OUT_SHAPES, SHAPES, type LogShape } from './links/log-shapes.js';
+import { FIGURES, KnownCounts, type Trial } from './links/known-counts.js';
+import { eventsOf, knownLog, SUBJECTS, type LogSubject } from './links/known-logs.js';
+import { HELD_OUT_SHAPES, SHAPES } from './links/log-shapes.js';
 import { exitWithUsage, print } from './terminal/command-line.js';
 import { table } from './terminal/report.js';
 
@@ -20,20 +14,31 @@ const SETS: Readonly<Record<string, typeof SHAPES>> = {
   'held-out': HELD_OUT_SHAPES,
 };
 
-async function resultsOf(subject: LogSubject, shape: LogShape, seeds: readonly number[]): Promise<string[]> {
-  let covered = 0;
-  let kept = 0;
-  const widths: number[] = [];
-  for (const seed of seeds) {
-    const log = knownLog(subject, seed);
+type Result = Trial & { readonly shape: string; readonly keepsEvents: boolean | undefined };
+
+async function resultsOf(subject: LogSubject, shapes: typeof SHAPES, seed: number): Promise<Result[]> {
+  const log = knownLog(subject, seed);
+  const counts = new KnownCounts(subject, log.network);
+  const events = eventsOf(log.read(SHAPES['perfect']!));
+  const results: Result[] = [];
+  for (const [name, shape] of Object.entries(shapes)) {
+    if (subject !== 'machines' && shape.needsMachines) continue;
     const record = log.read(shape);
-    const truth = trueDowntimeSeconds(log.network);
-    const { low, high } = await countedDowntimeSeconds(record);
-    if (low <= truth && truth <= high) covered++;
-    if (isDeepStrictEqual(eventsOf(record), eventsOf(log.read(SHAPES['perfect']!)))) kept++;
-    widths.push((100 * (high - low)) / log.network.seconds);
+    const keepsEvents = shape.hasGaps ? undefined : isDeepStrictEqual(eventsOf(record), events);
+    for (const trial of await counts.trialsOf(record, shape)) results.push({ ...trial, shape: name, keepsEvents });
   }
-  return [String(covered), shape.hasGaps ? '' : String(kept), `${median(widths).toFixed(1)} %`];
+  return results;
+}
+
+function cellsOf(results: readonly Result[]): string[] {
+  const countOf = (passes: (result: Result) => boolean | undefined): string =>
+    passes(results[0]!) === undefined ? '' : String(results.filter(passes).length);
+  return [
+    String(results.length),
+    ...FIGURES.map((name) => countOf(({ covered }) => covered[name])),
+    countOf(({ keepsEvents }) => keepsEvents),
+    `${median(results.map(({ width }) => 100 * width)).toFixed(1)} %`,
+  ];
 }
 
 const [set = 'all', ...numbers] = process.argv.slice(2);
@@ -41,10 +46,13 @@ const [first = 1, last = first + LOGS - 1, ...extra] = numbers.map(Number);
 if (!Object.hasOwn(SETS, set) || ![first, last].every(Number.isInteger) || last < first || extra.length > 0)
   exitWithUsage(`usage: npm run bench -- log-shapes [${Object.keys(SETS).join('|')} [FIRST [LAST]]]`);
 const seeds = Array.from({ length: last - first + 1 }, (_, index) => first + index);
-const rows = [['log', 'shape', `covered, of ${seeds.length}`, 'same events', 'median width, of the log']];
+const rows = [['log', 'shape', 'policy', 'logs', ...FIGURES, 'same events', 'median width, of the log']];
 for (const subject of SUBJECTS) {
-  for (const [name, shape] of Object.entries(SETS[set]!))
-    if (subject === 'machines' || !shape.needsMachines)
-      rows.push([subject, name, ...(await resultsOf(subject, shape, seeds))]);
+  const results: Result[] = [];
+  for (const seed of seeds) results.push(...(await resultsOf(subject, SETS[set]!, seed)));
+  for (const [shape, ofShape] of Map.groupBy(results, (result) => result.shape)) {
+    for (const [policy, own] of Map.groupBy(ofShape, (result) => result.policy))
+      rows.push([subject, shape, policy, ...cellsOf(own)]);
+  }
 }
 print(table(rows));

@@ -1,13 +1,6 @@
-// Compares the count of a study on a generated log with the downtime of the network that the log describes.
-import { US_PER_SECOND } from '../../engine/time.js';
+// Generates logs in any shape, together with the network that they describe.
 import { mean, sumOf } from '../../harness/statistics.js';
 import { readRecord, summariseLinks, type FailureRecord } from '../../analysis/failure-logs/index.js';
-import type { Estimate } from '../../analysis/report/html/estimate.js';
-import { mapEstimate } from '../../host/tasks/study/estimator/intervals.js';
-import { countedDowntime } from '../../host/tasks/study/estimator/counted-estimates.js';
-import { deploymentOf } from '../../host/tasks/study/fleet/deployment.js';
-import { countPlacements } from '../../host/tasks/study/fleet/direct-count.js';
-import type { FleetPlan } from '../../host/tasks/study/fleet/trace-plan.js';
 import { knownFleet, sampleRows } from './known-fleet.js';
 import { affects, Draws, knownNetwork, withPowerCut, type KnownNetwork } from './known-network.js';
 import { LOCAL_ZONE, shapedLog, type LogShape, type PerfectLog } from './log-shapes.js';
@@ -19,8 +12,6 @@ export type LogSubject = (typeof SUBJECTS)[number];
 const SLOT_SECONDS = 1_800;
 const INTERVAL_SECONDS = 15;
 const SLOTS = 4;
-const PLACEMENTS = 200;
-const MAJORITY = { group: 0, positions: [0, 1, 2], share: 1, byRequest: {}, smallest: 2, largest: 2, election: 2 };
 
 export interface KnownLog extends PerfectLog {
   /** Reads the log in one shape. */
@@ -75,17 +66,4 @@ export function trueDowntimeSeconds({ sites, events }: KnownNetwork): number {
     });
   const later = (site: string): string[] => sites.filter((other) => other > site);
   return mean(sites.flatMap((a) => later(a).flatMap((b) => later(b).map((c) => downtimeOf(a, b, c)))));
-}
-
-/** Returns a study's estimate of that time. */
-export async function countedDowntimeSeconds(record: FailureRecord): Promise<Estimate> {
-  const plan: FleetPlan = { trace: { file: ['x.csv'], nodes: 3 }, placement: { policy: 'random', count: PLACEMENTS } };
-  const inputs = {
-    record: () => Promise.resolve(record),
-    latencies: () => Promise.reject(new Error('the study has no geography')),
-    notes: new Set<string>(),
-  };
-  const deployment = await deploymentOf(plan, inputs, 'names');
-  const count = await countPlacements(deployment, [MAJORITY], { signal: new AbortController().signal, progress() {} });
-  return mapEstimate(countedDowntime(count), (us) => us / US_PER_SECOND);
 }

@@ -11,8 +11,10 @@ export interface PerfectLog {
 
 export interface LogShape {
   readonly change: (log: PerfectLog, draws: Draws) => readonly ProbeRow[];
-  /** True if the shape leaves some time unobserved. Any other shape must keep the events of the perfect log. */
+  /** True if the shape has gaps that can hide an event. Any other shape must keep the events of the perfect log. */
   readonly hasGaps?: true;
+  /** True if the shape adds unobserved time outside the perfect log, which must not change the figures of the observed time. */
+  readonly isLonger?: true;
   /** If set, the times are local ones in Berlin, and the clocks go back in the middle of the log. */
   readonly timeZone?: 'stated' | 'unstated';
   /** True if the shape applies only to machines. */
@@ -22,6 +24,8 @@ export interface LogShape {
 /** A slow prober takes part in one of this many rounds. */
 const SLOWDOWN = 4;
 const COPY_LAG_SECONDS = 0.004;
+/** A stray row is this far from the others. */
+const STRAY_SECONDS = 30 * 86_400;
 export const LOCAL_ZONE = 'Europe/Berlin';
 /** At this instant, the clocks in Berlin go back from 03:00 to 02:00. */
 const CLOCK_CHANGE = Date.parse('2025-10-26T01:00:00Z') / 1_000;
@@ -39,6 +43,21 @@ function randomPeriod({ seconds }: KnownNetwork, { fraction }: Draws): (row: Pro
 
 function withCopies(row: ProbeRow, lags: readonly number[]): ProbeRow[] {
   return [row, ...lags.map((lag) => ({ ...row, time: row.time + lag }))];
+}
+
+/** Removes four rounds in every twenty, which is less than any outage or the time between two. */
+function withRests({ rows, intervalSeconds }: PerfectLog, offsetOf: (row: ProbeRow) => number): ProbeRow[] {
+  return rows.filter((row) => (Math.floor(row.time / intervalSeconds) + offsetOf(row)) % 20 < 16);
+}
+
+/** Removes the rows of a machine from its ninth failed sample until its repair, as service discovery does. */
+function deregistered({ rows }: PerfectLog): ProbeRow[] {
+  const failures = new Map<string, number>();
+  return rows.filter(({ source, cells }) => {
+    const count = cells === 'down' ? (failures.get(source) ?? 0) + 1 : 0;
+    failures.set(source, count);
+    return count <= 8;
+  });
 }
 
 /** The shapes with which the readers were developed. */
@@ -61,6 +80,13 @@ export const SHAPES: Readonly<Record<string, LogShape>> = {
     needsMachines: true,
     change: ({ rows }) => [...['old1', 'old2'].map((source) => ({ ...rows[0]!, source, cells: 'up' })), ...rows],
   },
+  'short rests': { change: (log) => withRests(log, () => 4) },
+  'a stray row before': {
+    isLonger: true,
+    needsMachines: true,
+    change: ({ rows }) => [{ ...rows[0]!, time: -STRAY_SECONDS }, ...rows],
+  },
+  'deregistered while down': { hasGaps: true, needsMachines: true, change: deregistered },
 };
 
 /** The shapes that were set aside until the readers were written. */
@@ -93,6 +119,15 @@ export const HELD_OUT_SHAPES: Readonly<Record<string, LogShape>> = {
       const renamedAt = network.seconds * (0.2 + 0.6 * fraction());
       return rows.map((row) => (row.time < renamedAt ? { ...row, source: `old-${row.source}` } : row));
     },
+  },
+  'short rests in turn': {
+    needsMachines: true,
+    change: (log) => withRests(log, ({ source }) => 3 * Number(source.at(-1))),
+  },
+  'a stray row after': {
+    isLonger: true,
+    needsMachines: true,
+    change: ({ rows }) => [...rows, { ...rows.at(-1)!, time: STRAY_SECONDS }],
   },
 };
 

@@ -1,39 +1,42 @@
 import { describe, expect, it } from 'vitest';
-import {
-  countedDowntimeSeconds,
-  eventsOf,
-  knownLog,
-  SUBJECTS,
-  trueDowntimeSeconds,
-} from '../../../bench/links/known-logs.js';
+import { KnownCounts } from '../../../bench/links/known-counts.js';
+import { eventsOf, knownLog, SUBJECTS } from '../../../bench/links/known-logs.js';
 import { Draws } from '../../../bench/links/known-network.js';
 import { HELD_OUT_SHAPES, SHAPES, type LogShape } from '../../../bench/links/log-shapes.js';
 import type { ProbeRow } from '../../../bench/links/probe-log.js';
 
-/** `npm run bench -- log-shapes` measures many more. */
-const LOGS = 2;
+/** `npm run bench -- log-shapes` measures many more. The second fleet has enough machines for every policy. */
+const SEEDS = [1, 3];
 const PERFECT = SHAPES['perfect']!;
 const ALL_SHAPES = Object.entries({ ...SHAPES, ...HELD_OUT_SHAPES });
 
 describe.each(SUBJECTS)('a generated log of %s', (subject) => {
-  const logs = Array.from({ length: LOGS }, (_, index) => knownLog(subject, index + 1));
+  const logs = SEEDS.map((seed) => knownLog(subject, seed));
   const shapes = ALL_SHAPES.filter(([, { needsMachines }]) => subject === 'machines' || !needsMachines);
 
-  it('keeps its events in every shape without gaps, and nine of ten intervals cover its downtime', async () => {
-    const missed: string[] = [];
+  it('keeps its events unless a gap can hide one, and nine of ten intervals cover the truth with each policy', async () => {
+    const intervals: { readonly figure: string; readonly shape: string; readonly isCovered: boolean }[] = [];
     for (const log of logs) {
-      const truth = trueDowntimeSeconds(log.network);
+      const counts = new KnownCounts(subject, log.network);
       const events = eventsOf(log.read(PERFECT));
       for (const [name, shape] of shapes) {
         const record = log.read(shape);
         if (!shape.hasGaps) expect(eventsOf(record), name).toEqual(events);
-        const { low, high } = await countedDowntimeSeconds(record);
-        if (truth < low || truth > high) missed.push(name);
-        // An interval that spans the whole log would cover any truth.
-        expect((high - low) / log.network.seconds, name).toBeLessThan(shape.hasGaps ? 0.7 : 0.15);
+        for (const { policy, covered, width, observedWidth } of await counts.trialsOf(record, shape)) {
+          for (const [figure, isCovered] of Object.entries(covered))
+            intervals.push({ figure: `${figure} with ${policy}`, shape: name, isCovered });
+          // An interval that spans the whole log would cover any truth.
+          expect(width, name).toBeLessThan(0.7);
+          if (!shape.hasGaps) expect(observedWidth, name).toBeLessThan(0.15);
+        }
       }
     }
-    expect(missed.length, missed.join()).toBeLessThanOrEqual((LOGS * shapes.length) / 10);
+    const byFigure = Map.groupBy(intervals, ({ figure }) => figure);
+    expect(byFigure.has('downtime with replacement')).toBe(subject === 'machines');
+    for (const [figure, own] of byFigure) {
+      const missed = own.filter(({ isCovered }) => !isCovered).map(({ shape }) => shape);
+      expect(missed.length, `${figure}: ${missed.join()}`).toBeLessThanOrEqual(own.length / 10);
+    }
   });
 
   it('has the same events in any order of its rows, and twice as many if it is repeated', () => {

@@ -1,9 +1,9 @@
 import { getOrInsert } from '../../../base/maps.js';
 import { median } from '../../../harness/statistics.js';
 import { firstIndex } from '../first-index.js';
-import { copyOf, numberIn, quoted } from '../table/cells.js';
+import { copyOf, LIST_SEPARATOR, numberIn, quoted } from '../table/cells.js';
 import type { Row } from '../table/row.js';
-import { columnText, headingOf, valuesIn, type Table } from '../table/table.js';
+import { columnText, headingOf, isMostly, valuesIn, type Table } from '../table/table.js';
 import type { TraceBuilder } from '../trace-builder.js';
 import { argumentFor } from './node-names.js';
 
@@ -40,8 +40,9 @@ export class MixedSeries {
     private readonly into: TraceBuilder,
   ) {
     const isLabel = (column: number): boolean => {
-      const values = new Set(valuesIn(table.sample, column));
-      const hasWords = [...values].some((cell) => numberIn(cell) === null);
+      const cells = valuesIn(table.sample, column);
+      const values = new Set(cells);
+      const hasWords = cells.some((cell) => numberIn(cell) === null) && !isMostly(cells, isMeasurement);
       const isRepeated = values.size > 0 && 2 * values.size <= table.sample.length;
       return isRepeated && (hasWords || NUMBERED_LABELS.test(headingOf(table.headings[column] ?? '')));
     };
@@ -84,6 +85,11 @@ export class MixedSeries {
       }
     }
   }
+}
+
+/** True for a number, a time such as `12 ms`, or a list of these, such as the round trips of a probe's three packets. */
+function isMeasurement(cell: string): boolean {
+  return cell.split(LIST_SEPARATOR).every((part) => numberIn(part.replace(/\s*[muµn]?s$/, '')) !== null);
 }
 
 /** Returns the last two labels whose rows alternate. The last hop of a traceroute is its target. */

@@ -10,7 +10,7 @@ const DOWN_WORDS = /^(down|offline|unavailable|unhealthy|not ready|dead|unreacha
 const ALSO_UP =
   /^(ok|on|success(ful)?|pass(ed|ing)?|recover(y|ed)?|restored?|repair(ed)?|resolved|restart(ed)?|join(ed)?|(node|host|link) up)$/;
 const ALSO_DOWN =
-  /^(off|fail(ed|ure|ing)?|error|fault|outage|crash(ed)?|critical|timeout|firing|problem|leave|left|major outage|(node|host|link) down)$/;
+  /^(off|fail(ed|ure|ing)?|error|fault|outage|crash(ed)?|critical|timeout|timed out|loss|lost|no (reply|response)|firing|problem|leave|left|major outage|(node|host|link) down)$/;
 /** Events that interrupt monitoring, as in Uptime Robot's logs. */
 const PAUSED = 'paused';
 const RESUMED = /^(started|resumed)$/;
@@ -131,7 +131,8 @@ export class StateColumn {
       this.log.remark('monitoring was started or resumed; treated as up', line, ROWS);
       return true;
     }
-    const hint = 'list the values that mean down, as in --down degraded,down, or pass --skip-bad-rows';
+    // The unknown word is often the one for a failure, so skipping such rows would leave a perfect log.
+    const hint = 'list the values that mean down, as in --down degraded,down';
     return this.log.badRow(line, `up or down in ${columnText(this.table, this.column)}`, quoted(cell), hint);
   }
 

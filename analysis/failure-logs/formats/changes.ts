@@ -57,7 +57,9 @@ function rolesInLine(cells: Cells): ChangeRoles | null {
   if (isTime(first) && isState(second, first) && (cells.length === 2 || isStateWord(second)))
     return { time: [0], node: cells.length === 3 && numberIn(third) === null ? [2] : [], state: [1] };
   if (cells.length === 3 && isTime(second) && isState(third, second)) return { time: [1], node: [0], state: [2] };
-  return null;
+  // An address or other details may stand between the node and its state.
+  const state = cells.findIndex(isStateWord);
+  return isTime(first) && numberIn(second) === null && state > 2 ? { time: [0], node: [1], state: [state] } : null;
 }
 
 /** Refuses a list of current states, which has one row for each node. Several such files may form a history. */
@@ -83,6 +85,18 @@ class Snapshot implements SharedState {
   }
 }
 
+/** Notes a list of failures that was read as changes. One file of several may well have no other rows. */
+class MissingRepairs implements SharedState {
+  hasEnds = false;
+
+  constructor(private readonly into: TraceBuilder) {}
+
+  finish(): void {
+    if (!this.hasEnds)
+      this.into.log.note('no row says that a node is up, so no outage ends; if each row is a failure, pass --lasts 1h');
+  }
+}
+
 function changeRows(table: Table, roles: ChangeRoles, into: TraceBuilder, isNodeGuessed: boolean): RowParser {
   const times = new TimeColumns(table, [roles.time], into.calendar);
   const nodes = new NodeNames(table, roles.node, hostOf(into.log.file), into.log);
@@ -99,7 +113,8 @@ function changeRows(table: Table, roles: ChangeRoles, into: TraceBuilder, isNode
   const checkSource = watchSources(table, into);
   const checkLoss = watchLosses(table, into);
   into.states.mayBeSamples = true;
-  let hasUp = false;
+  const repairs = into.shared(MissingRepairs);
+  repairs.hasEnds ||= lastsSeconds !== undefined;
   return {
     watchedColumns: series.columns,
     read(row, line) {
@@ -108,7 +123,7 @@ function changeRows(table: Table, roles: ChangeRoles, into: TraceBuilder, isNode
       const state = states.stateAt(row, line);
       if (state === UP) checkLoss(row, line);
       const node = into.node(nodes.at(row, line));
-      hasUp ||= state === UP;
+      repairs.hasEnds ||= state === UP;
       series.add(node, time, row);
       snapshot.add(node, state === UP);
       if (state === null) into.seen(time);
@@ -119,8 +134,6 @@ function changeRows(table: Table, roles: ChangeRoles, into: TraceBuilder, isNode
     },
     end() {
       series.check(roles.node);
-      if (!hasUp && lastsSeconds === undefined)
-        into.log.note('no row says that a node is up, so no outage ends; if each row is a failure, pass --lasts 1h');
       return times.describe();
     },
   };

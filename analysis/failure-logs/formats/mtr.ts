@@ -53,6 +53,8 @@ interface Report {
 
 /** mtr's name for a hop that has not answered. */
 const SILENT = '???';
+/** mtr prints an error in place of the address that has reported it, as in `(no route to host)`. */
+const ERROR = /^\(.+\)$/;
 
 /**
  * Returns a test for the addresses that are not the target of these reports. A router's error "unreachable" counts as a reply
@@ -68,6 +70,7 @@ function routerTest(target: string, reports: readonly Report[]): (address: strin
   const isShownAsGiven = reports.some(({ last }) => last.address === target);
   return (address) => {
     if (address === target || address === SILENT || address === '') return false;
+    if (ERROR.test(address)) return true;
     return forwarders.has(address) || (IP_ADDRESS.test(target) && (isShownAsGiven || IP_ADDRESS.test(address)));
   };
 }

@@ -49,6 +49,8 @@ interface DetectedTable<Into> extends Table {
 
 /** The maximum number of different reasons that are reported for skipped rows. */
 const REASONS_MAX = 10;
+/** Failures are the rows most likely to look different, for example because they add an error message. */
+const BAD_ROW_HINT = 'correct the row; --skip-bad-rows would omit such rows, with any failures that they record';
 
 /** A table that is being read. It filters the rows, passes them to the format's parser, and counts the outcomes. */
 export class OpenTable<Into extends TableTarget> implements RowSink {
@@ -169,8 +171,7 @@ export class OpenTable<Into extends TableTarget> implements RowSink {
 
   private skip(error: unknown, line: number): void {
     if (!(error instanceof BadRow)) throw error;
-    if (this.options.skipBadRows !== true)
-      throw new UsageError(error.code, error.message, error.hint ?? 'correct the row, or pass --skip-bad-rows');
+    if (this.options.skipBadRows !== true) throw new UsageError(error.code, error.message, error.hint ?? BAD_ROW_HINT);
     this.counts.skipped++;
     if (this.reasons.size < REASONS_MAX) this.reasons.add(error.reason);
     this.into.log.remark(`skipped: ${this.reasons.has(error.reason) ? error.reason : 'other errors'}`, line, ROWS);

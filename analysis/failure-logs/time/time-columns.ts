@@ -148,9 +148,7 @@ export class TimeColumns {
     const [cell, where] = [row.joined(columns, ' '), columnText(this.table, columns.at(-1)!)];
     if (!Number.isNaN(time))
       return log.badRow(line, `a time in the same era and unit as the others in ${where}`, quoted(cell));
-    const spelling = cell.includes(':')
-      ? 'write dates with a year, as in 2024-03-01 10:00, or pass --skip-bad-rows'
-      : undefined;
+    const spelling = cell.includes(':') ? 'write dates with a year, as in 2024-03-01 10:00' : undefined;
     return log.badRow(
       line,
       `${this.hasDates ? 'a date' : 'a time'} in ${where}`,

@@ -12,6 +12,8 @@ const MAGIC_BYTES = {
   zstd: Buffer.from([0x28, 0xb5, 0x2f, 0xfd]),
 } as const;
 type Compression = keyof typeof MAGIC_BYTES;
+/** A table may begin with the site `PAR1`, so this includes the first byte of a page's header, which is no text. */
+const PARQUET_START = Buffer.from('PAR1\u0015');
 const MAGIC_BYTES_MAX = 5;
 
 /** Gzip expands data up to a thousandfold, so this bounds the memory that one step takes. */
@@ -58,11 +60,21 @@ export class TextReader {
     const bytes = this.start === null ? chunk : this.begin(Buffer.concat([this.start, chunk]), isLast);
     for (const plain of this.decompressed(bytes, isLast)) {
       if (plain.length === 0) continue;
-      this.decoding ??= new TextDecoding(this.file, plain);
+      this.decoding ??= this.newDecoding(plain);
       const text = this.decoding.decode(plain);
       if (text !== '') yield text;
     }
     if (isLast) this.decoding?.end();
+  }
+
+  private newDecoding(start: Buffer): TextDecoding {
+    if (start.subarray(0, PARQUET_START.length).equals(PARQUET_START))
+      throw new UsageError(
+        'encoding',
+        `${this.file} is a Parquet file, but only text can be read`,
+        `convert it to CSV, as in: duckdb -c "COPY (FROM 'in.parquet') TO 'out.csv'"`,
+      );
+    return new TextDecoding(this.file, start);
   }
 
   /** Returns the bytes that can be processed, which are none until the format is known. */

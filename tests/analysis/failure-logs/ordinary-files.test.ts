@@ -131,6 +131,11 @@ describe('reports of mtr with names', () => {
     expect(cutSecondsOf(target, (minute) => route.slice(0, isDuring(minute) ? 2 : 3))).toBe(1_800);
   });
 
+  it('are lost if they end in an error instead of an address', () => {
+    const routeAt = (minute: number): string[] => (isDuring(minute) ? ['(no route to host)'] : ['_gateway', 'host9']);
+    expect(cutSecondsOf('www.example.org', routeAt)).toBe(1_800);
+  });
+
   it('are not lost if the name has moved to a nearer server', () => {
     const routeAt = (minute: number): string[] => ['_gateway', ...(isDuring(minute) ? ['cdn2'] : ['edge', 'cdn1'])];
     expect(cutSecondsOf('www.example.org', routeAt)).toBe(0);
@@ -173,4 +178,53 @@ it("Slurm's own row is no outage, and its aligned table asks for -P", () => {
   });
   const aligned = rows.map((cells) => cells.map((cell) => cell.padStart(24)).join(' '));
   expect(errorOf(aligned.join('\n'))).toContain('sacctmgr -P show event');
+});
+
+describe('the rows that hold the failures', () => {
+  const samples = (failure: string): string => {
+    const rowOf = (minute: number): string => `${START + 60 * minute},gateway,${isDuring(minute) ? failure : 'ok,0.3'}`;
+    return ['timestamp,target,status,rtt_ms', ...Array.from({ length: MINUTES }, (_, minute) => rowOf(minute))].join(
+      '\n',
+    );
+  };
+
+  it.each(['LOSS', 'lost', 'no reply', 'timed out'])('may say %s', (word) => {
+    expect(readTrace(samples(`${word},`)).outages).toEqual([['gateway', 600, 2_400]]);
+  });
+
+  it.each([
+    ['an unknown state', samples('KAPUTT,')],
+    ['an outage without an end', 'node,start,end\na,0,\na,7200,7800'],
+    ['an outage without a year', 'node,start,end\na,2026-03-01 10:00,2026-03-01 10:10\nb,2 May 10:00,'],
+  ])('are not to be skipped: %s', (_, text) => {
+    expect(errorOf(text)).toMatch(/^x\.csv:\d+: /);
+    expect(errorOf(text)).not.toContain('--skip-bad-rows');
+  });
+
+  it('may be the only malformed ones, which the hint says', () => {
+    expect(errorOf(samples('down,,refused'))).toContain('would omit such rows, with any failures that they record');
+  });
+});
+
+it('a table without a header may have an address between the node and its state', () => {
+  const rows = [0, 1].flatMap((minute) =>
+    ['alpha', 'beta', 'gamma'].map((host, index) => {
+      const result = host === 'gamma' && minute === 0 ? 'DOWN,' : 'UP,87';
+      return `2026-03-01 13:2${minute}:01,${host}.example.net,192.0.2.${index + 1},${result}`;
+    }),
+  );
+  expect(readTrace(rows.join('\n'))).toMatchObject({ nodes: { length: 3 }, outages: [['gamma.example.net', 0, 60]] });
+});
+
+it('round trips that recur are no second series of RIPE Atlas', () => {
+  const common = { dst_name: 'b.example.net', msm_id: 1, prb_id: 6, type: 'ping', step: 60 };
+  const probes = Array.from({ length: MINUTES }, (_, minute) => {
+    const rtt = isDuring(minute) ? -1 : 39.2 + (minute % 3) / 2;
+    const result = Array.from({ length: 3 }, () => (isDuring(minute) ? { x: '*' } : { rtt }));
+    return { ...common, result, rcvd: isDuring(minute) ? 0 : 3, sent: 3, avg: rtt, timestamp: START + 60 * minute };
+  });
+  const failedLookup = { ...probes[10], prb_id: 7, result: [{ error: 'dns resolution failed' }], sent: 0 };
+  const steady = probes.map((probe, minute) => ({ ...probes[minute % 3], prb_id: 8, timestamp: probe.timestamp }));
+  const text = JSON.stringify([failedLookup, ...probes, ...steady]);
+  expect(summaryOf(text).pairs).toContainEqual(expect.objectContaining({ source: '6', cuts: 1, cutSeconds: 1_800 }));
 });

@@ -183,7 +183,7 @@ describe('a table of outages', () => {
   it('skips bad rows on request, and reports how many and why', () => {
     const text = 'start,end,node\n0,600,a\nsoon,9,c\n9000,1,d\nlater,9,e\n1,2,\n3600,5400,b';
     expect(errorOf(text)).toBe(
-      'x.csv:3: expected a time in column 1 (start), got "soon" (correct the row, or pass --skip-bad-rows)',
+      'x.csv:3: expected a time in column 1 (start), got "soon" (correct the row; --skip-bad-rows would omit such rows, with any failures that they record)',
     );
     expect(readTrace(text, { skipBadRows: true })).toMatchObject({
       nodes: ['a', 'b'],

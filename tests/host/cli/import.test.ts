@@ -154,6 +154,20 @@ it('refuses a table in Windows-1252, and says how to convert it', async () => {
   });
 });
 
+it('refuses Parquet by its name, but reads a table that begins with the site PAR1', async () => {
+  const parquet = place.write('t.parquet', Buffer.from('PAR1\x15\x04\x15\xc0\x01PAR1', 'latin1'));
+  await expect(readRecordFile(place.path(parquet))).rejects.toThrow('t.parquet is a Parquet file');
+  const table = place.write('paris.csv', 'PAR1,2026-03-01 10:00,down\nPAR1,2026-03-01 10:10,up');
+  expect((await readRecordFile(place.path(table))).nodes).toEqual(['PAR1']);
+});
+
+it('says that no outage ends only if none of its files has a node that is up', async () => {
+  const web = place.path(place.write('web.log', '2026-03-01 10:00, failed\n2026-03-01 10:05, success'));
+  const retired = place.path(place.write('retired.log', '2026-03-01 10:00, failed'));
+  expect((await readRecordFile([web, retired])).remarks.join()).not.toContain('no outage ends');
+  expect((await readRecordFile(retired)).remarks.join()).toContain('no outage ends');
+});
+
 it('asks for the length of an outage without an end if its node fails again', async () => {
   const file = place.path(place.write('open.csv', 'host,start,end\na,100,110\na,0,\nb,50,\n'));
   await expect(readRecordFile(file)).rejects.toThrow(/:3: this outage has no end, but "a" fails again later/);

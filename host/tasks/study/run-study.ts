@@ -41,6 +41,7 @@ import { scenarioTitles } from './scenario-titles.js';
 import { seedWarnings } from './seeds/seed-warnings.js';
 import { serviceWarnings } from './service-warnings.js';
 import { checkStudyFolder, identityOf } from './study-folder.js';
+import { withMatchedFiles } from './trace-patterns.js';
 import { hiddenOutageWarnings, ownThresholds, withCommonThresholds, type OwnThresholds } from './study-thresholds.js';
 import { markWarnings } from './time-until.js';
 import { violationWarnings } from './violation-warnings.js';
@@ -105,7 +106,8 @@ export function runStudy(file: string, options: StudyOptions = {}): Promise<Stud
   return runTask(options, { out: rules.string }, async (task) => {
     checkArgument('file', file, rules.string);
     const text = readText(file);
-    const planned = readStudy(text, shown(file), (warning) => task.log(`splitbrain: warning: ${warning}`));
+    const written = readStudy(text, shown(file), (warning) => task.log(`splitbrain: warning: ${warning}`));
+    const planned = withMatchedFiles(written, file);
     const out = options.out ?? file.replace(/\.\w+$/, '');
     const folder = out === file ? `${file}-results` : out;
     const identity = identityOf(planned.name, file);

@@ -35,6 +35,10 @@ export function checkStudyFolder(folder: string, study: StudyIdentity): void {
     throw new UsageError('study', `${shown(folder)} has the results of another study, "${name}" in ${file}`, HINT);
 }
 
+export function isStudyFolder(folder: string): boolean {
+  return headerIn(folder)?.build !== undefined;
+}
+
 function headerIn(folder: string): Partial<RunsHeader> | null {
   const file = join(folder, RUNS_FILE);
   const [first = ''] = existsSync(file) ? linesOf(new TextPieces(file)) : [];
@@ -49,8 +53,7 @@ function foreignFiles(folder: string): string[] {
   const isForeign = (name: string): boolean => {
     const path = join(folder, name);
     if (name.startsWith('.')) return false;
-    if (isFolder(path))
-      return name === 'scenarios' ? foreignFiles(path).length > 0 : headerIn(path)?.build === undefined;
+    if (isFolder(path)) return name === 'scenarios' ? foreignFiles(path).length > 0 : !isStudyFolder(path);
     return !isBlank(path) && recordedKind(path) !== 'study';
   };
   return existsSync(folder) ? readdirSync(folder).filter(isForeign).sort() : [];

@@ -79,6 +79,22 @@ it('the folder of a sweep repeats it in an empty project', async () => {
   expectRepeatable();
 });
 
+it.each(['relative', 'absolute'])('a %s pattern names the logs, and never the results of a study', async (kind) => {
+  writeProtocol();
+  const [heading, ...rows] = LOG.trim().split('\n');
+  for (const row of rows) author.write(`logs/${row[0]}.csv`, `${heading}\n${row}\n`);
+  const keysOf = (pattern: string): string =>
+    `trace: { file: ${JSON.stringify(kind === 'absolute' ? author.path(pattern) : `../${pattern}`)}, unit: s }\nprotocols: [cell.ts]`;
+  author.write('paper/x.yaml', `name: x\n${keysOf('logs/*.log')}`);
+  expect((await author.run(['study', 'paper/x.yaml'])).stderr).toMatch(
+    /trace\.file: no file matches ".*logs\/\*\.log"/,
+  );
+  await study(keysOf('**/*.csv'));
+  expect(await study(keysOf('**/*.csv'))).toContain('2 runs reused');
+  expect(filesIn(author.path('out/study-inputs/logs'))).toEqual(['a.csv', 'b.csv', 'c.csv']);
+  expectRepeatable();
+});
+
 it('the folder of a trace repeats it, and its scenarios run, even if the log had an absolute path', async () => {
   writeProtocol();
   author.write('logs/fleet.csv', LOG);

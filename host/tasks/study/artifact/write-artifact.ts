@@ -1,5 +1,5 @@
 import { mkdirSync, readFileSync, statSync } from 'node:fs';
-import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { basename, dirname, isAbsolute, join, matchesGlob, relative, resolve } from 'node:path';
 import { parseDocument, visit } from 'yaml';
 import { jsonOr } from '../../../../checkers/values.js';
 import type { OmittedInput } from '../../../../analysis/report/json/study-report.js';
@@ -136,8 +136,10 @@ function copyFile(file: string, copy: string, text?: string): void {
 
 /** An absolute path would lead from the copy back to the original. */
 function withRelativePaths(yamlFile: string, inputs: readonly string[]): string | undefined {
+  const namesInput = (written: string): boolean =>
+    inputs.some((file) => file === resolve(written) || matchesGlob(file, written));
   return withPaths(yamlFile, (written) =>
-    isAbsolute(written) && inputs.includes(resolve(written)) ? relativePath(dirname(yamlFile), written) : undefined,
+    isAbsolute(written) && namesInput(written) ? relativePath(dirname(yamlFile), written) : undefined,
   );
 }
 

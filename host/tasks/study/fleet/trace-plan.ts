@@ -22,7 +22,9 @@ const repeatable = z.union([
 const traceFields = z.strictObject({
   file: repeatable
     .optional()
-    .describe('The file or files of the failure trace, relative to the study file; optional with a geography'),
+    .describe(
+      'The files of the failure trace, or patterns such as logs/*.log, relative to the study file; optional with a geography',
+    ),
   nodes: z.union([nodeCount, z.array(name).min(1)]).optional(),
   fleetSize: z.int().min(1).optional(),
   from: duration.optional(),

@@ -12,7 +12,7 @@ import { fitDistribution, positiveValues, pValue, SAMPLE_MIN, sampleOf, TESTED_M
 /** The lengths of the periods in a trace, by whether their start and their end were seen. */
 export interface Observations<Lengths = Float64Array> {
   readonly complete: Lengths;
-  /** The periods that the end of the trace cut off. */
+  /** The periods that a gap or the end of the trace cut off. */
   readonly last: Lengths;
   /** The periods from the start of the trace to a node's first outage. */
   readonly first: Lengths;

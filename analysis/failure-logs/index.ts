@@ -6,6 +6,7 @@ export type { PartitionCount, PartitionCounts } from './links/count-partitions.j
 export type { LinkOptions } from './links/link-options.js';
 export { summariseLinks, type LinkSummary, type PairSummary } from './links/link-summary.js';
 export type { LinkLevel, LinkPeriod, RecordedLink, RecordedLinks } from './links/recorded-link.js';
+export type { Resolution } from './observation/resolutions.js';
 export type { Outage, Outages } from './outages.js';
 export type { OutagePhase } from './phases.js';
 export type { ReadOptions } from './read-options.js';

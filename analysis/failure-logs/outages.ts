@@ -110,9 +110,13 @@ export class Outages implements Iterable<Outage> {
    * Sorts the outages, and merges overlapping or adjacent outages of the same node. At each moment, the largest
    * share applies.
    *
-   * @param joined called with the line number of each outage that is merged into an earlier one
+   * @param joined called with the line number, the node and the start of each outage that is merged into an earlier one
    */
-  static inOrder(columns: OutageColumns, names: readonly string[], joined: (line: number) => void): Outages {
+  static inOrder(
+    columns: OutageColumns,
+    names: readonly string[],
+    joined: (line: number, node: number, from: number) => void,
+  ): Outages {
     const { node, from, to, line } = columns;
     const order = ascending(from.subarray(0, columns.length));
     const last = new Float64Array(names.length).fill(-1);
@@ -132,7 +136,7 @@ export class Outages implements Iterable<Outage> {
         last[node[index]!] = index;
         order[kept++] = index;
       } else {
-        joined(line[index]!);
+        joined(line[index]!, node[index]!, from[index]!);
         if (isMixed[before] === 0 && columns.shareAt(index) !== columns.shareAt(before)) {
           isMixed[before] = 1;
           mixed.set(before, [intervalAt(before)]);

@@ -1,4 +1,5 @@
 import type { LinkPeriod, RecordedLinks } from './links/recorded-link.js';
+import type { Resolution } from './observation/resolutions.js';
 import type { Outages } from './outages.js';
 import type { Reading } from './table/reading.js';
 
@@ -10,12 +11,16 @@ export interface FailureRecord {
   readonly format: string;
   /** The node names, in order of first appearance. */
   readonly nodes: readonly string[];
-  /** Sorted by start time. The outages of one node never overlap or touch. */
+  /** Sorted by start time. The outages of one node never overlap or touch. One spans a gap if its node is down on both sides. */
   readonly outages: Outages;
+  /** The indices of the outages that were not over when their node was last seen, before a gap or the end of the log. */
+  readonly unfinished: ReadonlySet<number>;
   /** The periods in which a node is not known to be up or down, in order. A node that has none has no entry. */
   readonly unobserved: ReadonlyMap<string, readonly LinkPeriod[]>;
   /** The longest time between two samples or probes within which a state has changed. It is 0 if the times are exact. */
   readonly resolutionSeconds: number;
+  /** That time for each node and period, in order. A node whose times are exact has no entry. */
+  readonly resolutions: ReadonlyMap<string, readonly Resolution[]>;
   /** The links between the nodes, if the trace is a log of the network. */
   readonly links?: RecordedLinks;
   readonly from: number;

@@ -1,4 +1,4 @@
-import { overlapOf } from '../../harness/load/service-sample.js';
+import { overlapOf, type Period } from '../../harness/load/service-sample.js';
 import { mean, median, sumOf } from '../../harness/statistics.js';
 import { totalLength } from '../../harness/timeline/periods.js';
 import { fitCensored, type Observations } from './censored-fit.js';
@@ -27,7 +27,7 @@ export interface RecordSummary {
    * fails twice. Its distribution is also fitted to the time before each node's first outage and after its last.
    */
   readonly upSeconds: Spread | null;
-  /** The length of the outages; null if there are none. */
+  /** The length of the outages whose end the log shows; null if there are none. */
   readonly downSeconds: Spread | null;
   /** The outages as the input lists them. Present only if some of them were merged. */
   readonly beforeMerging?: ListedOutages;
@@ -79,7 +79,10 @@ export function summariseRecord(record: FailureRecord): RecordSummary {
     availability: availabilityOf(record),
     unobserved: unobservedFraction(record),
     upSeconds: spreadOf(up.complete.length > 0 || up.first.length < SAMPLE_MIN ? up.complete : up.first, up),
-    downSeconds: spreadOf(downTimes, downObservations(record, downTimes)),
+    downSeconds: spreadOf(
+      downTimes.filter((_, index) => !record.unfinished.has(index)),
+      downObservations(record, downTimes),
+    ),
     ...(beforeMerging && { beforeMerging }),
     together: outages.length === 0 ? 0 : together / outages.length,
     downAtOnce: peakConcurrent(outages),
@@ -96,21 +99,31 @@ export function availabilityOf(record: FailureRecord): number {
   const { nodes, outages, from, to } = record;
   const observed = (to - from) * nodes.length * (1 - unobservedFraction(record));
   let down = 0;
-  for (let index = 0; index < outages.length; index++)
-    down += (outages.to(index) - outages.from(index)) * outages.share(index);
+  for (let index = 0; index < outages.length; index++) down += observedDowntime(record, index);
   return observed === 0 ? Number(outages.length === 0) : Math.max(0, 1 - down / observed);
+}
+
+/** Returns the length of an outage without the gaps that it spans, weighted by the fraction of the service that was down. */
+function observedDowntime({ nodes, outages, unobserved }: FailureRecord, index: number): number {
+  const gaps = unobserved.get(nodes[outages.node(index)]!);
+  if (gaps === undefined) return (outages.to(index) - outages.from(index)) * outages.share(index);
+  const { from, to, share = 1, phases = [{ from, to, share }] } = outages.at(index);
+  return sumOf(phases, (phase) => phase.share * timeOutside(gaps, phase));
+}
+
+function timeOutside(gaps: readonly Period[], period: Period): number {
+  const { from, to } = period;
+  let time = to - from;
+  for (let index = firstIndex(gaps, (gap) => gap.to > from); (gaps[index]?.from ?? to) < to; index++)
+    time -= overlapOf(gaps[index]!, period);
+  return Math.max(0, time);
 }
 
 /** A node is at risk of a failure only while it is observed. */
 function upObservations({ outages, unobserved, nodes, from, to }: FailureRecord): Observations {
   const gaps = nodes.map((name) => unobserved.get(name) ?? []);
-  const observedTime = (node: number, start: number, end: number): number => {
-    const own = gaps[node]!;
-    let time = end - start;
-    for (let index = firstIndex(own, (gap) => gap.to > start); (own[index]?.from ?? end) < end; index++)
-      time -= overlapOf(own[index]!, { from: start, to: end });
-    return Math.max(0, time);
-  };
+  const observedTime = (node: number, start: number, end: number): number =>
+    timeOutside(gaps[node]!, { from: start, to: end });
   const ended = new Float64Array(nodes.length).fill(NaN);
   const first: number[] = [];
   const times = new Float64Array(outages.length);
@@ -132,15 +145,14 @@ function upObservations({ outages, unobserved, nodes, from, to }: FailureRecord)
   };
 }
 
-function downObservations({ outages, to }: FailureRecord, lengths: Float64Array): Observations {
+function downObservations({ outages, unfinished, to }: FailureRecord, lengths: Float64Array): Observations {
   const none = new Float64Array(0);
-  const unfinished: number[] = [];
-  for (let index = 0; index < outages.length; index++) if (outages.to(index) === to) unfinished.push(lengths[index]!);
   // A list of outages ends with its last repair, so a single outage that ends there is complete.
-  if (unfinished.length <= 1) return { complete: lengths, last: none, first: none, throughout: none };
+  const isCutOff = lengths.filter((_, index) => outages.to(index) === to).length > 1;
+  const isCensored = (index: number): boolean => unfinished.has(index) || (isCutOff && outages.to(index) === to);
   return {
-    complete: lengths.filter((_, index) => outages.to(index) < to),
-    last: Float64Array.from(unfinished),
+    complete: lengths.filter((_, index) => !isCensored(index)),
+    last: lengths.filter((_, index) => isCensored(index)),
     first: none,
     throughout: none,
   };

@@ -4,7 +4,8 @@ import { median } from '../../harness/statistics.js';
 import { FIRST_CAPACITY, grown } from './growing.js';
 import { noteSimilarNames, noteUnusedOptions } from './input-notes.js';
 import type { RecordedLinks } from './links/recorded-link.js';
-import { noteUnobserved, ObservedTime, unobservedPeriods } from './observation/observed-time.js';
+import { Gaps } from './observation/gaps.js';
+import { ObservedTime } from './observation/observed-time.js';
 import type { NodeState } from './observation/sampled-states.js';
 import { StateLog } from './observation/state-log.js';
 import { OutageColumns, Outages, type OutageDetails } from './outages.js';
@@ -23,6 +24,8 @@ const CLOCK_CHANGE = 3_600;
 const LENGTHS_MAX = 1_000_000;
 const FLEET_SIZE_MAX = 1_000_000;
 const MERGED = 'merged with an overlapping outage of the same node';
+const LAST_SEEN_DOWN =
+  'the node was last seen down before a gap, so the end is unknown; if the monitor drops nodes that are down, pass --missing lost';
 
 /** An outage that has not ended when the input does. */
 interface OpenOutage {
@@ -65,6 +68,10 @@ export class TraceBuilder implements TableTarget {
   private readonly lastStart: number[] = [];
   private readonly open: OpenOutage[] = [];
   private readonly sharedStates = new Map<unknown, SharedState>();
+  /** The time until which an outage without an end is counted, by its node. */
+  private readonly openUntil = new Map<number, number>();
+  /** True if the lengths of outages are assumed, so that their ends say nothing about a repair. */
+  private assumesLengths = false;
   private listed = 0;
   private listedSeconds = 0;
   private lengths = new Float64Array(FIRST_CAPACITY);
@@ -177,6 +184,7 @@ export class TraceBuilder implements TableTarget {
   /** Adds a failure from a format that records no repairs. */
   failure(node: number, from: number, defaultSeconds: number, line: number, details: OutageDetails | null): void {
     const seconds = this.options.lastsSeconds ?? defaultSeconds;
+    this.assumesLengths = true;
     this.log.applicable.add('lastsSeconds');
     this.log.remark(`no end time; assumed to last ${seconds} s (see --lasts)`, line);
     this.outage(node, from, from + seconds, line, details);
@@ -210,7 +218,7 @@ export class TraceBuilder implements TableTarget {
       this.log.fail(
         line,
         `this outage has no end, but ${quoted(this.names[node]!)} fails again later`,
-        'pass --lasts 1h to give such outages a length, or --skip-bad-rows to omit them; if it is not over, enter the last time of the trace as its end',
+        'pass --lasts 1h to give such outages a length; if it is not over, enter the last time of the trace as its end',
       );
     this.log.remark('no end time, although its node fails again; omitted', line);
     return false;
@@ -240,12 +248,7 @@ export class TraceBuilder implements TableTarget {
     return new Map();
   }
 
-  finish(readings: readonly Reading[]): FailureRecord {
-    const { log, names } = this;
-    checkHasRows(readings, log);
-    for (const state of this.sharedStates.values()) state.finish();
-    if (names.length === 0 || this.from > this.to)
-      log.fail(null, `the file contains no usable data: ${log.remarks()[0] ?? 'it has no times'}`);
+  private endOpenOutages(): void {
     const down = this.states
       .finish()
       .map(({ node, since, line }) => ({ node, from: since, line, details: null, latestEnd: Infinity }));
@@ -253,32 +256,63 @@ export class TraceBuilder implements TableTarget {
       ...down,
       ...this.open.filter((one) => this.staysOpen(one)),
     ]) {
-      log.remark('not over when the data ends; counted until then', line);
-      this.outage(node, from, Math.min(this.to, latestEnd), line, details);
+      const to = Math.min(this.to, latestEnd);
+      this.log.remark('not over when the data ends; counted until then', line);
+      this.openUntil.set(node, to);
+      this.outage(node, from, to, line, details);
     }
+  }
+
+  /** Returns the indices of the outages whose end the log does not show. */
+  private unfinishedAmong(outages: Outages, gaps: Gaps): Set<number> {
+    const unfinished = new Set<number>();
+    for (let index = 0; index < outages.length; index++) {
+      const node = outages.node(index);
+      const to = outages.to(index);
+      if (this.openUntil.get(node) === to) unfinished.add(index);
+      else if (!this.assumesLengths && gaps.hasEdge(node, to)) {
+        unfinished.add(index);
+        this.log.remark(LAST_SEEN_DOWN, outages.at(index).line);
+      }
+    }
+    return unfinished;
+  }
+
+  finish(readings: readonly Reading[]): FailureRecord {
+    const { log, names } = this;
+    checkHasRows(readings, log);
+    for (const state of this.sharedStates.values()) state.finish();
+    if (names.length === 0 || this.from > this.to)
+      log.fail(null, `the file contains no usable data: ${log.remarks()[0] ?? 'it has no times'}`);
+    this.endOpenOutages();
     this.calendar.order.finish();
     if (readings.some(({ columns }) => 'severity' in columns)) log.applicable.add('severities');
-    const gaps = this.unexplainedGaps();
+    const gaps = new Gaps(this.unexplainedGaps(), this.outages);
+    gaps.continueOutages(this.outages);
     noteUnusedOptions(this.options, log);
     noteSimilarNames(names, 'nodes', log);
     noteSimilarNames(new Set(this.zones.values()), 'zones', log);
     this.completeFleet();
-    const outages = Outages.inOrder(this.outages, names, (line) => log.remark(MERGED, line));
-    const unobserved = unobservedPeriods(gaps, outages, names);
-    if (this.links === undefined) noteUnobserved(unobserved, log);
+    const outages = Outages.inOrder(this.outages, names, (line, node, from) => {
+      if (!gaps.hasEdge(node, from)) log.remark(MERGED, line);
+    });
+    const unfinished = this.unfinishedAmong(outages, gaps);
+    if (this.links === undefined) gaps.note(log);
     return {
       format: [...new Set(readings.map(({ format }) => format))].join(' and '),
       nodes: names,
       outages,
-      unobserved,
-      resolutionSeconds: this.observed.resolutionSeconds,
+      unfinished,
+      unobserved: gaps.periodsByName(names),
+      resolutionSeconds: this.observed.resolutions.longestSeconds,
+      resolutions: this.observed.resolutions.periodsIn(this, names),
       ...(this.links && { links: this.links }),
       from: this.from,
       to: this.to,
       remarks: log.remarks(),
       zones: this.zones,
       readings: combineReadings(readings),
-      ...(this.listed > outages.length && { beforeMerging: this.listedOutages() }),
+      ...(this.listed > outages.length + gaps.spanned && { beforeMerging: this.listedOutages() }),
     };
   }
 

@@ -189,7 +189,7 @@ function unobservedRemark({ unobserved }: FailureRecord, chosen: readonly string
   const fraction = seconds / (chosen.length * (window.to - window.from));
   return seconds === 0
     ? ''
-    : `the nodes are unobserved for ${percent(fraction, 1)} of the time, in which the replay has no faults`;
+    : `the nodes are unobserved for ${percent(fraction, 1)} of the time, in which no fault of the replay begins`;
 }
 
 function shortageRemark({ nodes, links }: FailureRecord, { nodes: named, count, fill }: Relive): string {
@@ -201,22 +201,27 @@ function shortageRemark({ nodes, links }: FailureRecord, { nodes: named, count, 
   );
 }
 
-/** Returns the phases of an outage in seconds from the start of the window. A shifted phase wraps around at its end. */
+/** Returns the phases of an outage in seconds from the start of the window. */
 export function phasesWithin(
   outage: Omit<Outage, 'node' | 'line'>,
   begin: number,
   end: number,
   shift: number,
 ): OutagePhase[] {
+  const phases = outage.phases ?? [{ from: outage.from, to: outage.to, share: outage.share ?? 1 }];
+  return phases.flatMap((phase) => partsWithin(phase, begin, end, shift));
+}
+
+/** Returns a period in seconds from the start of the window. A shifted one wraps around at the window's end. */
+export function partsWithin<Part extends Period>(period: Part, begin: number, end: number, shift: number): Part[] {
   const length = end - begin;
-  return (outage.phases ?? [{ from: outage.from, to: outage.to, share: outage.share ?? 1 }]).flatMap((phase) => {
-    const [from, to] = [Math.max(phase.from, begin) - begin + shift, Math.min(phase.to, end) - begin + shift];
-    const parts = [
-      { ...phase, from, to: Math.min(to, length) },
-      { ...phase, from: Math.max(from - length, 0), to: to - length },
-    ];
-    return parts.filter((part) => part.to > part.from);
-  });
+  const from = Math.max(period.from, begin) - begin + shift;
+  const to = Math.min(period.to, end) - begin + shift;
+  const parts = [
+    { ...period, from, to: Math.min(to, length) },
+    { ...period, from: Math.max(from - length, 0), to: to - length },
+  ];
+  return parts.filter((part) => part.to > part.from);
 }
 
 /** Yields the outages that overlap the window. */

@@ -3,18 +3,21 @@ import type { Period } from '../../../harness/load/service-sample.js';
 import { firstIndex } from '../first-index.js';
 import { linksInRun } from '../links/link-faults.js';
 import type { RecordedLink } from '../links/recorded-link.js';
+import type { Resolution } from '../observation/resolutions.js';
 import type { FailureRecord } from '../record.js';
 import { SHORTEST_US } from '../replay-times.js';
-import { addedNodes, phasesWithin, selectedWindow, within, type Relive } from '../trace-scenario.js';
+import { addedNodes, partsWithin, phasesWithin, selectedWindow, within, type Relive } from '../trace-scenario.js';
 
 /** A machine of a failure trace. Times are in microseconds from the start of the replayed window. */
 export interface FleetMachine {
   readonly name: string;
   readonly zone: string | undefined;
-  /** In order, with the fraction of the service that was down. */
+  /** In order, with the fraction of the service that was down. One spans a gap if the machine is down on both sides. */
   readonly outages: readonly (Period & { readonly share: number })[];
   /** The periods in which it is not known to be up or down, in order. Absent if there are none. */
   readonly unobserved?: readonly Period[];
+  /** The delay with which its changes were noticed, in order. Absent if its times are exact. */
+  readonly resolutions?: readonly Resolution[];
   /** The time from its first observation to its last, if the log began earlier or ended later. */
   readonly lifetime?: Period;
 }
@@ -26,8 +29,6 @@ export interface Fleet {
   readonly links?: readonly RecordedLink[];
   /** Present if the links were probed. Two of these sites are unobserved throughout if the log has no link between them. */
   readonly probedSites?: ReadonlySet<string>;
-  /** The longest time between two samples within which a state has changed. Absent if the times are exact. */
-  readonly resolution?: Micros;
   readonly until: Micros;
 }
 
@@ -43,21 +44,30 @@ export function fleetOf(record: FailureRecord, options: Relive): Fleet {
       .map(({ from, to, share }) => ({ from: seconds(from), to: seconds(to), share }))
       .filter(({ from, to, share }) => share > 0 && to - from >= SHORTEST_US)
       .sort((a, b) => a.from - b.from);
+    const inWindow = <Part extends Period>(periods: readonly Part[]): Part[] =>
+      periods
+        .flatMap((period) => partsWithin(period, begin, end, shift))
+        .map((part) => ({ ...part, from: seconds(part.from), to: seconds(part.to) }))
+        .sort((a, b) => a.from - b.from);
     const gaps = record.unobserved.get(node) ?? [];
-    const unobserved = gaps
-      .flatMap((gap) => phasesWithin(gap, begin, end, shift))
-      .map(({ from, to }) => ({ from: seconds(from), to: seconds(to) }))
-      .sort((a, b) => a.from - b.from);
+    const unobserved = inWindow(gaps);
+    const resolutions = inWindow(record.resolutions.get(node) ?? []);
     const lifetime = shift === 0 ? lifetimeOf(gaps, record, { from: begin, to: end }) : undefined;
     const zone = record.zones.get(node);
-    return { name: label, zone, outages, ...(unobserved.length > 0 && { unobserved }), ...(lifetime && { lifetime }) };
+    return {
+      name: label,
+      zone,
+      outages,
+      ...(unobserved.length > 0 && { unobserved }),
+      ...(resolutions.length > 0 && { resolutions }),
+      ...(lifetime && { lifetime }),
+    };
   });
   const links = record.links && linksInRun(record.links.all, { from: begin, to: end }, 1);
   return {
     machines,
     ...(links && { links }),
     ...(record.links?.omitsHealthy === false && { probedSites: new Set(record.nodes) }),
-    ...(record.resolutionSeconds > 0 && { resolution: seconds(record.resolutionSeconds) }),
     until: seconds(end - begin),
   };
 }

@@ -47,7 +47,8 @@ export class MemberCuts {
     if (cuts.length === 0 || from >= to || !joinsReplica) return;
     const outages = cuts.filter((cut) => cut.from < to).map((cut) => ({ ...cut, share: 1 }));
     const position = -this.ends.push([first.position, second.position]);
-    this.entries.push({ machine: { name: '', zone: undefined, outages }, position, from, to });
+    const { resolutions = [] } = first.machine;
+    this.entries.push({ machine: { name: '', zone: undefined, outages, resolutions }, position, from, to });
   }
 
   /**

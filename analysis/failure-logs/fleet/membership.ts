@@ -1,5 +1,6 @@
 import type { Micros } from '../../../engine/index.js';
 import { downSince, isPresent, nextChange, nextTurnover, type Fleet, type FleetMachine } from './fleet.js';
+import type { GapAssumption } from './gap-assumptions.js';
 import type { MachinePicker } from './machine-picker.js';
 
 /** A machine during the time in which it belongs to a group. */
@@ -33,10 +34,12 @@ export class FleetMembership {
   private readonly seats: readonly Seat[];
   private now: Micros = 0;
 
+  /** @param assumed the outages on which the policy acts, if they are not those of the log */
   constructor(
     private readonly fleet: Fleet,
     initial: readonly FleetMachine[],
     private readonly picker: MachinePicker,
+    private readonly assumed: GapAssumption = (machine) => machine,
   ) {
     this.members = initial.map((machine, position) => ({ machine, position, from: 0, to: fleet.until }));
     this.seats = this.members.map((member) => ({ member, copy: null }));
@@ -82,17 +85,17 @@ export class FleetMembership {
     const lacksSpare = hasMajority && deadline <= now;
     const watched = lacksSpare ? this.fleet.machines : [member.machine, ...(copy === null ? [] : [copy.spare])];
     return watched.reduce(
-      (first, machine) => Math.min(first, nextChange(machine, now), nextTurnover(machine, now)),
+      (first, machine) => Math.min(first, nextChange(this.assumed(machine), now), nextTurnover(machine, now)),
       deadline > now ? deadline : Infinity,
     );
   }
 
   private dueAt({ member }: Seat, { after }: ReplacementPolicy): Micros {
-    return (downSince(member.machine, this.now) ?? Infinity) + after;
+    return (downSince(this.assumed(member.machine), this.now) ?? Infinity) + after;
   }
 
   private isUp(machine: FleetMachine): boolean {
-    return downSince(machine, this.now) === null;
+    return downSince(this.assumed(machine), this.now) === null;
   }
 
   private isTaken(machine: FleetMachine): boolean {

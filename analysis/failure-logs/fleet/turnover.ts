@@ -1,6 +1,6 @@
 import type { Micros } from '../../../engine/index.js';
 import type { Period } from '../../../harness/load/service-sample.js';
-import { unitedPeriods } from '../../../harness/timeline/periods.js';
+import { commonPeriods, periodsWithout, unitedPeriods } from '../../../harness/timeline/periods.js';
 import { isPresent, nextTurnover, type Fleet, type FleetMachine } from './fleet.js';
 import type { MachineTest } from './machine-picker.js';
 
@@ -20,6 +20,13 @@ const NAMED_MAX = 3;
 
 export function hasTurnover({ machines }: Fleet): boolean {
   return machines.some(({ lifetime }) => lifetime !== undefined);
+}
+
+/** Returns the periods in which some machine is observed. */
+export function observedPeriods({ machines, until }: Fleet): Period[] {
+  const whole = [{ from: 0, to: until }];
+  const gaps = machines.reduce((common: Period[], { unobserved = [] }) => commonPeriods(common, unobserved), whole);
+  return periodsWithout(whole, gaps);
 }
 
 /** Returns the largest number of machines that are in the fleet at one time. */
@@ -81,6 +88,7 @@ function joined(stints: readonly Stint[]): FleetMachine {
     zone: undefined,
     outages: stints.flatMap((stint) => during(stint, stint.machine?.outages ?? [])),
     ...(unobserved.length > 0 && { unobserved }),
+    resolutions: stints.flatMap((stint) => during(stint, stint.machine?.resolutions ?? [])),
   };
 }
 

@@ -101,7 +101,7 @@ function sampleRows(table: Table, into: TraceBuilder): RowParser {
       for (const index of changed) {
         states[index] = states[index] === UP ? DOWN : UP;
         into.state(hosts[index]!, time, states[index], line);
-        into.observed.changedWithin(everySeconds);
+        into.observed.resolutions.add(hosts[index]!, time, everySeconds);
       }
       advance();
     },

@@ -116,7 +116,7 @@ function addOutages(node: number, samples: readonly Sample[], line: number, into
     const heldUntil = isGap || next === undefined ? time + step : next[0];
     into.observed.add(node, time, Number.isNaN(value) ? time : heldUntil);
     if (!isGap && next?.[1] === value) continue;
-    if (!isGap && next !== undefined) into.observed.changedWithin(step);
+    if (!isGap && next !== undefined) into.observed.resolutions.add(node, heldUntil, step);
     const details = { share: 1 - value };
     if (value < 1 && next === undefined) into.openOutage(node, samples[first]![0], line, details, time + step);
     else if (value < 1) into.outage(node, samples[first]![0], heldUntil, line, details);

@@ -74,7 +74,7 @@ function addOutages(counts: readonly number[], gap: number, line: number, into: 
     into.distinctNode(`${log.file} ${index + 1}`, peak === 1 ? host : `${host}/${index + 1}`, log.file),
   );
   for (const node of nodes) into.observed.add(node, 0, end);
-  if (outages > 0) into.observed.changedWithin(gap);
+  if (outages > 0) for (const node of nodes) into.observed.resolutions.add(node, 0, gap);
   const downSince = new Float64Array(peak);
   let up = peak;
   for (const [index, count] of counts.entries()) {

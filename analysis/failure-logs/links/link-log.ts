@@ -114,7 +114,7 @@ export class LinkLog implements SharedState, CollectedLinks {
   }
 
   private observeProbes(): ObservedLink[] {
-    const { options, log, observed, from, to } = this.into;
+    const { options, log, from, to } = this.into;
     const isPeriodic = this.prepareProbes();
     const all = this.withProbes();
     const series = all.map(({ probes }) => probes.sorted());
@@ -135,7 +135,7 @@ export class LinkLog implements SharedState, CollectedLinks {
     });
     const links = probedLinks(timed, isPeriodic ? options.cutAfter : 1);
     this.noteInferences(timed, links);
-    for (const { resolution } of links.flatMap((link) => link.cuts)) observed.changedWithin(resolution);
+    this.noteResolutions(timed, links);
     const { cuts, moveMax } = alignedCuts(links.map((link) => link.cuts));
     if (moveMax > 0)
       log.note(
@@ -147,6 +147,18 @@ export class LinkLog implements SharedState, CollectedLinks {
       const link = { ...links[index]!, cuts: cuts[index]!, gaps, silences, ...(isPeriodic && { timing }) };
       return { ...link, source, target, line, isRoundTrip, isProbed: isPeriodic, isListed: false };
     });
+  }
+
+  /** Each site gets the resolutions of all its links. The edge of a cut may move as far back as the previous probe. */
+  private noteResolutions(series: readonly TimedProbes[], links: readonly ProbedLink[]): void {
+    const { into } = this;
+    const edges = series.flatMap(({ source, target }, index) =>
+      links[index]!.cuts.filter(({ resolution }) => resolution > 0).flatMap(({ fromMin, toMin, resolution }) =>
+        [fromMin, toMin].map((time) => ({ time, resolution, sites: this.isUplink ? [source] : [source, target] })),
+      ),
+    );
+    for (const { time, resolution, sites } of edges.sort((a, b) => a.time - b.time))
+      for (const site of sites) into.observed.resolutions.add(into.node(site), time, resolution);
   }
 
   private noteInferences(series: readonly TimedProbes[], links: readonly ProbedLink[]): void {

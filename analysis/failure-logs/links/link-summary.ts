@@ -1,5 +1,5 @@
 import { sumOf } from '../../../harness/statistics.js';
-import { totalLength } from '../../../harness/timeline/periods.js';
+import { periodsWithout, totalLength } from '../../../harness/timeline/periods.js';
 import type { FailureRecord } from '../record.js';
 import type { Reading } from '../table/reading.js';
 import { countPartitions, type PartitionCounts } from './count-partitions.js';
@@ -70,7 +70,7 @@ function summaryOfPair(pair: SitePair): PairSummary {
     source: a,
     target: b,
     cuts: cuts.length,
-    cutSeconds: totalLength(cuts),
+    cutSeconds: totalLength(periodsWithout(cuts, gaps)),
     gaps: gaps.length,
     gapSeconds: totalLength(gaps),
     loss: Number((sumOf(links, ({ usualLoss }) => usualLoss) / links.length).toPrecision(6)),

@@ -16,7 +16,7 @@ export interface RecordedLink {
   readonly target: string | null;
   /** True if the link also stands for the opposite direction. */
   readonly bothWays: boolean;
-  /** The periods in which no message gets through. They never overlap or touch. */
+  /** The periods in which no message gets through. They never overlap or touch. One spans a gap if the link is cut on both sides. */
   readonly cuts: readonly LinkPeriod[];
   /** The periods without probes, in which the link is unobserved. */
   readonly gaps: readonly LinkPeriod[];

@@ -39,9 +39,9 @@ export function anyCuts({ bothWays, forward, backward }: SitePair): LinkPeriod[]
   return unitedPeriods([...bothWays, ...forward, ...backward]);
 }
 
-/** Returns the periods in which neither site probed the other, and no cut was inferred. */
-export function unprobedPeriods(pair: SitePair): LinkPeriod[] {
-  return periodsWithout(commonGaps(pair.links), anyCuts(pair));
+/** Returns the periods in which neither site probed the other. */
+export function unprobedPeriods(pair: SitePair): readonly LinkPeriod[] {
+  return commonGaps(pair.links);
 }
 
 export function pairLabel({ a, b }: Pick<SitePair, 'a' | 'b'>): string {

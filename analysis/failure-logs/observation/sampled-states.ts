@@ -108,9 +108,11 @@ export class SampledStates {
       this.sink(node, times[index]!, states[index]!, lines[index]!);
       const next = times[index + 1];
       if (next === undefined || states[index] === UNOBSERVED) continue;
-      if (cadence.exceeds(index, next, GAP_INTERVALS))
-        this.sink(node, times[index]! + cadence.holdOf(index), UNOBSERVED, lines[index]!);
-      else if (states[index + 1] !== states[index]) this.observed.changedWithin(next - times[index]!);
+      const isLast = cadence.exceeds(index, next, GAP_INTERVALS);
+      const heldUntil = isLast ? times[index]! + cadence.holdOf(index) : next;
+      if (isLast) this.sink(node, heldUntil, UNOBSERVED, lines[index]!);
+      if (states[index + 1] !== states[index])
+        this.observed.resolutions.add(node, heldUntil, heldUntil - times[index]!);
     }
     buffered.passed = end;
   }

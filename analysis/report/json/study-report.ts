@@ -85,10 +85,11 @@ const serviceWarning = z.object({
       'unanswered',
       'hidden-outages',
       'skipped-loss',
+      'last-seen-down',
       'undecided',
     ])
     .describe(
-      'Service stopped for good; the uptime exceeds the time with a quorum; the fractions of requests and of time differ; skipping steady periods may have affected the metrics; the checks did not see the skipped time; runs ended early; nothing checks the replies; a kind of request, a group or a site got much less service than another; the protocol did not complete a replacement; failed runs left a kind of placement unsimulated, or the runs contradict the count; the protocol lost data of which a copy survived; the size of the study limits the lower end of a mean time to data loss; runs violated a property; few runs measured an outage or a mark; the values of a metric have two peaks; runs had a warning of their own; many requests were still waiting at the end; the common threshold hides outages; time with message loss was skipped; or a configuration is undecided, so the exit status is 3',
+      'Service stopped for good; the uptime exceeds the time with a quorum; the fractions of requests and of time differ; skipping steady periods may have affected the metrics; the checks did not see the skipped time; runs ended early; nothing checks the replies; a kind of request, a group or a site got much less service than another; the protocol did not complete a replacement; failed runs left a kind of placement unsimulated, or the runs contradict the count; the protocol lost data of which a copy survived; the size of the study limits the lower end of a mean time to data loss; runs violated a property; few runs measured an outage or a mark; the values of a metric have two peaks; runs had a warning of their own; many requests were still waiting at the end; the common threshold hides outages; time with message loss was skipped; outages that were not over at a gap of the log may have cost much more downtime; or a configuration is undecided, so the exit status is 3',
     ),
   message: z.string(),
   configurations: strings,
@@ -108,6 +109,10 @@ const scenario = z.object({
     .number()
     .optional()
     .describe('The mean percentage of the trace in which some member or link was unobserved; absent if there is none'),
+  observedTime: z
+    .number()
+    .optional()
+    .describe('With `unobserved`, the mean time for which the log shows whether there was a quorum, in microseconds'),
   replicas: count.optional().describe('The number of replicas of each key, if a group has more nodes than that'),
   period: z
     .object({ from: z.number(), to: z.number() })

@@ -107,7 +107,9 @@ function picture(record: FailureRecord, columns: number): string[] {
     const gaps = record.unobserved.get(nodes[node]!) ?? [];
     const shades = rows[row]!.map((share, slice, { length }) => {
       const middle = record.from + ((slice + 0.5) * (record.to - record.from)) / length;
-      if (share <= 0 && gaps.some(({ from, to }) => from <= middle && middle < to)) return '?';
+      // An outage hides a gap, unless it spans one that fills the whole slice.
+      const margin = share <= 0 ? 0 : (record.to - record.from) / length / 2;
+      if (gaps.some(({ from, to }) => from <= middle - margin && middle + margin < to)) return '?';
       return SHADES[Math.min(SHADES.length - 1, Math.ceil(share * (SHADES.length - 1)))];
     });
     return `  ${paddedEnd(clipped(onOneLine(nodes[node]!), width), width)}  ${shades.join('')}`;
@@ -149,7 +151,7 @@ function distributionText({
   const law = `${name} with ${values.join(' and ')}`;
   const verdict = p < P_MIN ? `no distribution fits (the closest is ${law})` : `${law} fits (p = ${p.toFixed(2)})`;
   const basis = fitted === count ? `all ${grouped(count)}` : `a sample of ${grouped(fitted)} of the ${grouped(count)}`;
-  const cutOff = censored === 0 ? '' : ` and ${grouped(censored)} that the end of the log cut off`;
+  const cutOff = censored === 0 ? '' : ` and ${grouped(censored)} that the log cuts off`;
   return `; ${verdict}; fitted to ${basis} positive values${cutOff}${tested < fitted ? `, tested on a sample of ${grouped(tested)}` : ''}`;
 }
 

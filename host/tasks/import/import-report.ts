@@ -36,7 +36,7 @@ const durations = z
         values: count.describe('The number of positive values'),
         fitted: count.describe('The number of values from which the parameters were estimated'),
         tested: count.describe('The number of values from which the p-value was computed'),
-        censored: count.optional().describe('The number of further periods that the end of the log cut off'),
+        censored: count.optional().describe('The number of further periods that a gap or the end of the log cut off'),
         isStationary: z.boolean().optional().describe('False if the nodes appear to have been new when the log began'),
       })
       .nullable()
@@ -54,7 +54,7 @@ const failureLog = z
     availability: z.number().describe('The uptime: the fraction of the observed time in which nodes were up'),
     unobserved: z.number().describe('The fraction of the time in which nodes were neither seen up nor down'),
     upSeconds: durations.describe("The time from the end of an outage to the same node's next outage"),
-    downSeconds: durations.describe('The duration of outages'),
+    downSeconds: durations.describe('The duration of the outages whose end the log shows'),
     beforeMerging: z
       .object({ outages: count, meanSeconds: z.number(), medianSeconds: z.number().nullable() })
       .optional()

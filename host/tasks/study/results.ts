@@ -3,13 +3,13 @@ import { US_PER_MS, type Micros } from '../../../engine/time.js';
 import type { Estimate, Estimates } from '../../../analysis/report/html/estimate.js';
 import { csvLine } from '../../../analysis/report/csv.js';
 import type { StudyMetric, TimingCounts } from '../../../analysis/report/json/study-report.js';
-import { unobservedTime } from './estimator/counted-estimates.js';
+import { observedTime, unobservedTime } from './estimator/counted-estimates.js';
 import { pooledPercentiles } from './estimator/distributions.js';
 import { durabilityEstimates, meanTimeToLossOf, MTTDL } from './estimator/durability-estimates.js';
 import { mapEstimate, proportionOf, weightedEstimate } from './estimator/intervals.js';
 import { weightsOf } from './estimator/strata.js';
 import { quantileEstimate } from './estimator/timer-estimates.js';
-import { uptimeEstimates, type EstimatesByName } from './estimator/uptime-estimates.js';
+import { OBSERVED_DOWNTIME, uptimeEstimates, type EstimatesByName } from './estimator/uptime-estimates.js';
 import type { FailedRun } from './failed-runs.js';
 import { countMetricsOf, type CountMetric } from './fleet/count-metrics.js';
 import type { Replay } from './fleet/replay.js';
@@ -83,10 +83,18 @@ const MEAN_TIME_TO_LOSS: StudyMetric = {
   table: 'durability',
 };
 
+const OF_OBSERVED_TIME: StudyMetric = {
+  name: OBSERVED_DOWNTIME,
+  says: 'total length of the outages in the observed time, in ms',
+  unit: 'ms',
+  table: 'service',
+};
+
 /** Returns the metrics of a whole configuration: those of the direct count, and of durability. */
 function configurationMetricsOf(study: Study, ofRuns: readonly StudyMetric[]): readonly StudyMetric[] {
   const hasWipes = ofRuns.some(({ table }) => table === 'durability');
-  return [...(hasWipes ? [MEAN_TIME_TO_LOSS] : []), ...countMetricsOf(study)];
+  const hasGaps = study.replays?.some(({ count }) => unobservedTime(count) > 0) === true;
+  return [...(hasGaps ? [OF_OBSERVED_TIME] : []), ...(hasWipes ? [MEAN_TIME_TO_LOSS] : []), ...countMetricsOf(study)];
 }
 
 /** Describes the metrics of the runs, followed by those of whole configurations. */
@@ -113,6 +121,8 @@ export interface Summed extends Configuration, Pick<Estimates, 'difference'> {
   readonly isExact?: boolean;
   /** The mean percentage of the trace in which some member or link of a placement was unobserved, if there is any. */
   readonly unobserved?: number;
+  /** In that case, the mean time for which the log shows whether there was a quorum, in microseconds. */
+  readonly observedTime?: number;
   /** The number of replicas of each key, if a group has more nodes than that. */
   readonly replicas?: number;
   /** The mean start and end of the period that the runs measured, in microseconds. */
@@ -187,13 +197,15 @@ export function sumUp(
   });
 }
 
-function factsOfCount(replay: Replay): Pick<Summed, 'placements' | 'isExact' | 'unobserved' | 'replicas'> {
+function factsOfCount(
+  replay: Replay,
+): Pick<Summed, 'placements' | 'isExact' | 'unobserved' | 'observedTime' | 'replicas'> {
   const { placements, isExact, until } = replay.count;
   const unobserved = (100 * unobservedTime(replay.count)) / until;
   return {
     ...(placements.length > 0 && { placements: placements.length }),
     ...(placements.length > 1 && isExact && { isExact }),
-    ...(unobserved > 0 && { unobserved }),
+    ...(unobserved > 0 && { unobserved, observedTime: observedTime(replay.count) }),
     ...definedFields(replay, ['replicas']),
   };
 }
@@ -302,7 +314,7 @@ export function* tableCsv(
     ...partNames.flatMap(estimateColumns),
     ...(hasFailures ? ['failed'] : []),
     ...serviceNames.flatMap(estimateColumns),
-    ...(hasUnobserved ? ['unobserved'] : []),
+    ...(hasUnobserved ? ['observed time', 'unobserved'] : []),
     ...percentiles.flatMap(estimateColumns),
     ...(timers.length > 0 ? ['lower bounds'] : []),
   ];
@@ -324,11 +336,15 @@ export function* tableCsv(
       ...settings.map((name) => valueOf(given[name])),
       ...outcome,
       ...serviceNames.flatMap(cells),
-      ...(hasUnobserved ? [rounded(counts.unobserved ?? 0)] : []),
+      ...(hasUnobserved ? [observedMs(counts), counts.unobserved ?? 0].map(rounded) : []),
       ...percentiles.flatMap(cells),
       ...(timers.length > 0 ? [lowerBounds.join('; ')] : []),
     ]);
   }
+}
+
+function observedMs({ observedTime: time }: Pick<Summed, 'observedTime'>): number | null {
+  return time === undefined ? null : time / US_PER_MS;
 }
 
 const TIMING_COUNTS = ['starts', 'intervals', 'unfinished'] as const;

@@ -13,6 +13,7 @@ import {
 } from '../../../analysis/report/text/service-lines.js';
 import { durabilityLimit } from './durability-limit.js';
 import { contradictsElections, runNeedingMoreNodes } from './estimator/count-doubts.js';
+import { unobservedTime } from './estimator/counted-estimates.js';
 import { MTTDL } from './estimator/durability-estimates.js';
 import { placementOf, strataOf } from './estimator/strata.js';
 import type { Replay } from './fleet/replay.js';
@@ -42,6 +43,9 @@ const DECLARATION_ADVICE =
 
 const FULL_SIMULATION_ADVICE = 'Set skipSteady: false to simulate all of the time.';
 
+/** A gap that hides the end of an outage gets a warning if it may raise the time without a quorum by more than this factor. */
+const LAST_SEEN_RATIO_MAX = 1.25;
+
 const RULES: readonly WarningRule[] = [
   { kind: 'cut-short', find: findCutShort, advice: 'The metrics of such a run cover only the time until then.' },
   { kind: 'stopped', find: findStop, advice: 'A verdict of ok does not rule this out.' },
@@ -52,6 +56,11 @@ const RULES: readonly WarningRule[] = [
       'The latencies leave them out, and so does the availability, unless they waited longer than any served request.',
   },
   { kind: 'uneven-service', find: findUnevenService, advice: 'No single uptime describes both.' },
+  {
+    kind: 'last-seen-down',
+    find: findLastSeenDown,
+    advice: 'If the monitor stops probing whatever is down, set `trace.missing` to `lost`.',
+  },
   { kind: 'unreplaced', find: findUnreplaced, advice: 'The direct count assumes that every replacement succeeds.' },
   {
     kind: 'unsampled',
@@ -134,6 +143,15 @@ function findCutShort(runs: readonly ServiceRun[]): string | null {
   const cause = first.violated === undefined ? 'a limit' : `a violation of ${first.violated}`;
   const example = `with seed ${first.seed}, ${cause} ended it at ${formatLongDuration(first.cutShortAt!)}`;
   return `the simulation ended early in ${cut.length} of ${counted(runs.length, 'run')}; ${example}`;
+}
+
+function findLastSeenDown(_: unknown, { replay }: Configured): string | null {
+  if (replay?.isCounted !== true || unobservedTime(replay.count) === 0) return null;
+  const { placements } = replay.count;
+  const replayed = mean(placements.map(({ downtime }) => downtime));
+  const unchanged = mean(placements.map((placement) => (placement.gaps?.unchanged ?? placement).downtime));
+  if (unchanged <= LAST_SEEN_RATIO_MAX * replayed) return null;
+  return `members or links were last seen down before a gap; if they stayed down, there was no quorum for ${formatLongDuration(Math.round(unchanged))}`;
 }
 
 function findStop(runs: readonly ServiceRun[]): string | null {

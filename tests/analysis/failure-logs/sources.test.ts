@@ -15,17 +15,17 @@ describe('a Prometheus range query', () => {
   const response = (result: readonly object[], resultType = 'matrix') =>
     JSON.stringify({ status: 'success', data: { resultType, result } });
 
-  it('has a node for each series, which is down until its next sample, or for one step before a gap', () => {
+  it('has a node for each series, which is down until its next sample, or through a gap if it is still down', () => {
     const result = [series('a', 'web', '1001111'), series('a', 'db', '10  011'), series('b', 'web', '110')];
     expect(readTrace(response(result))).toMatchObject({
       format: 'prometheus',
       nodes: ['a', 'a (job=db)', 'b'],
       seconds: 360,
+      unobserved: { size: 2 },
       outages: [
         ['a', 60, 180],
-        ['a (job=db)', 60, 120],
+        ['a (job=db)', 60, 300],
         ['b', 120, 180],
-        ['a (job=db)', 240, 300],
       ],
     });
     expect(readTrace(response([series('a', 'web', '2442')]), { down: ['4'] }).outages).toEqual([['a', 60, 180]]);

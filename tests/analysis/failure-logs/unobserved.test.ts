@@ -38,6 +38,8 @@ describe('samples of machines', () => {
       unobserved: 2_100 / 3_600,
     });
     expect(record.resolutionSeconds).toBe(60);
+    expect(summariseRecord(record).downSeconds).toBeNull();
+    expect(record.remarks.join()).toContain('last seen down');
     expect(relive(record).remarks.join()).toContain('unobserved for 58.3 %');
   });
 
@@ -83,6 +85,45 @@ describe('samples of machines', () => {
     ];
     const { upSeconds } = summariseRecord(readRecord(table(states(0), states(86_400)), 'x.csv'));
     expect(upSeconds?.mean).toBe(480 + 600);
+  });
+});
+
+describe('a node that is down on both sides of a gap', () => {
+  const ACROSS_GAP = table(
+    samples('a', every(60, 0, 600)),
+    samples('a', [...every(60, 600, 900), ...every(60, 3_000, 3_300)], 'down'),
+    samples('a', every(60, 3_300, 3_601)),
+  );
+
+  it('has one outage, and the gap stays unknown', () => {
+    const { outages, availability, notes, beforeMerging } = readTrace(ACROSS_GAP);
+    expect(outages).toEqual([['a', 600, 3_300]]);
+    expect(unobservedIn(ACROSS_GAP)).toEqual({ a: [[900, 3_000]] });
+    expect(availability).toBeCloseTo(1 - 600 / 1_500);
+    expect(notes).toContain('1 gap: the node was down before and after');
+    expect({ beforeMerging, isMerged: notes.includes('merged') }).toEqual({ isMerged: false });
+  });
+
+  it('stays down in the replay, unless it is assumed to have been up', () => {
+    const faultsOf = (options: ReadOptions): unknown => relive(readRecord(ACROSS_GAP, 'x.csv', options)).faults;
+    expect(faultsOf({})).toHaveLength(1);
+    expect(faultsOf({ missing: 'up' })).toHaveLength(2);
+  });
+
+  it('has no repair time if it never comes back', () => {
+    const times = every(600, 0, 30 * 86_400).filter((time) => time % 86_400 >= 3_600);
+    const record = readRecord(table(samples('a', times, 'down'), samples('b', times)), 'x.csv');
+    expect(summariseRecord(record)).toMatchObject({ outages: 1, downSeconds: null, availability: expect.closeTo(0.5) });
+  });
+
+  it('keeps the smaller severity of the two sides in the gap', () => {
+    const values = [0, 15, 30, 90, 105, 120].map((time) => [time, { 30: '0.5', 90: '0' }[time] ?? '1']);
+    const record = readRecord(JSON.stringify([{ metric: { instance: 'a' }, values }]), 'x.json');
+    expect(record.outages.at(0).phases).toEqual([
+      { from: 30, to: 90, share: 0.5 },
+      { from: 90, to: 105, share: 1 },
+    ]);
+    expect(summariseRecord(record).availability).toBeCloseTo(1 - (7.5 + 15) / 75);
   });
 });
 

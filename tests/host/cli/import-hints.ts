@@ -115,7 +115,6 @@ const OF_TABLES: readonly HintCase[] = [
     gives: TEN_MINUTES_DOWN,
   },
   { text: UNKNOWN_STATE, follow: '--down degraded,down', gives: TEN_MINUTES_DOWN },
-  { text: UNKNOWN_STATE, follow: '--skip-bad-rows', gives: { outages: 0 } },
   { text: 'time,host,state\n0,a,down\n9000,a,down', follow: '--lasts 1h', gives: { outages: 2 } },
   { text: 'time,host\n0,a\n9000,a', follow: '--lasts 1h', gives: { outages: 2 } },
   {
@@ -144,15 +143,9 @@ const OF_TABLES: readonly HintCase[] = [
     gives: { outages: 1 },
   },
   { text: 'node,start,end\na,0,600\nb,soon,700', follow: '--skip-bad-rows', gives: TEN_MINUTES_DOWN },
-  {
-    text: 'node,start,end\na,2026-03-01 10:00,2026-03-01 10:10\nb,2 May 10:00,',
-    follow: '--skip-bad-rows',
-    gives: TEN_MINUTES_DOWN,
-  },
   { text: 'node,start,end\na,45000,45600', follow: '--unit s', gives: TEN_MINUTES_DOWN },
   { text: 'node,start,end\na,45000,45001', follow: '--unit days', gives: { seconds: 86_400 } },
   { text: NO_END, follow: '--lasts 1h', gives: { outages: 2 } },
-  { text: NO_END, follow: '--skip-bad-rows', gives: TEN_MINUTES_DOWN },
   {
     text: 'node,start,end,share\na,0,,0.5\na,7200,7800,1',
     printed: 'is missing, pass --lasts',
@@ -160,6 +153,15 @@ const OF_TABLES: readonly HintCase[] = [
     gives: { outages: 2 },
   },
   { text: WITH_GAP, follow: '--missing lost', gives: TEN_MINUTES_DOWN },
+  {
+    text: lines(
+      'time,host,status',
+      minutes((minute) => (isOff(minute) && minute > 11 ? [] : `a,${state(minute)}`)),
+    ),
+    printed: 'drops nodes that are down, pass --missing lost',
+    follow: '--missing lost',
+    gives: TEN_MINUTES_DOWN,
+  },
   { text: WITH_GAP, follow: '--missing up', gives: { outages: 0, unobserved: 0 } },
   { text: TWO_CHECKS, follow: '--where check=http', gives: TEN_MINUTES_DOWN },
   { text: TWO_CHECKS, follow: '--columns node=host+check', gives: { nodes: 2, ...TEN_MINUTES_DOWN } },

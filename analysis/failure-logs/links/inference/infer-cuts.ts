@@ -1,5 +1,5 @@
 import { overlapOf } from '../../../../harness/load/service-sample.js';
-import { commonPeriods, periodsWithout, unitedPeriods } from '../../../../harness/timeline/periods.js';
+import { commonPeriods, periodsWithout, totalLength, unitedPeriods } from '../../../../harness/timeline/periods.js';
 import { SILENCE_INTERVALS } from '../../observation/cadence.js';
 import type { ProbedCut, ProbeTiming } from './probe-timing.js';
 import type { LinkPeriod } from '../recorded-link.js';
@@ -94,12 +94,30 @@ export function commonGaps([first, ...others]: readonly Pick<Observed, 'gaps'>[]
   return others.reduce((periods, { gaps }) => commonPeriods(periods, gaps), first?.gaps ?? []);
 }
 
-/** Returns the parts of some cuts during which none of these links was probed. */
-export function whileUnprobed(cuts: readonly LinkPeriod[], links: readonly Observed[]): LinkPeriod[] {
+/**
+ * True if other probers were silent for the same time, give or take a round at each end. When a whole monitor rests during a
+ * cut, one prober is always the last to resume, which does not show that it was down.
+ */
+function isCommonRest(silence: LinkPeriod, links: readonly Observed[], otherGaps: readonly LinkPeriod[]): boolean {
+  const alone = totalLength(periodsWithout([silence], otherGaps));
+  const round = Math.max(...links.map(({ timing }) => timing?.intervalWhileLost(silence.from) ?? 0));
+  return alone < totalLength([silence]) && alone <= 2 * round;
+}
+
+/**
+ * Returns the parts of some cuts during which none of these links was probed.
+ *
+ * @param otherGaps the gaps of the probes that show the cuts
+ */
+export function whileUnprobed(
+  cuts: readonly LinkPeriod[],
+  links: readonly Observed[],
+  otherGaps: readonly LinkPeriod[],
+): LinkPeriod[] {
   const gaps = commonGaps(links);
   const parts = commonGaps(links.map(({ silences }) => ({ gaps: silences }))).flatMap((silence) => {
     const overlapping = cuts.filter((cut) => overlapOf(cut, silence) > 0);
-    if (overlapping.length === 0) return [];
+    if (overlapping.length === 0 || isCommonRest(silence, links, otherGaps)) return [];
     const interval = links.reduce((most, link) => Math.max(most, intervalAt(link, silence.from)), 0);
     // Each prober notices a change up to one interval late.
     const widened = { from: silence.from - 2 * interval, to: silence.to + 2 * interval };

@@ -1,6 +1,6 @@
-import { counted } from '../../../../checkers/values.js';
 import { commonPeriods, periodsWithout, unitedPeriods } from '../../../../harness/timeline/periods.js';
 import type { TraceBuilder } from '../../trace-builder.js';
+import { joinedAcrossGaps } from './joined-across-gaps.js';
 import { allCut, beyondFringes, commonGaps, cutsMissedBy, whileUnprobed, type Observed } from './infer-cuts.js';
 import {
   directionKey,
@@ -32,9 +32,19 @@ export function inferLinks(measured: readonly ObservedLink[], isUplink: boolean,
   if (isAssumedUp) into.log.note('a link is taken to work while it has no probes');
   else noteObservedSites(all, into);
   return {
-    all: isAssumedUp ? all.map((link) => ({ ...link, gaps: [] })) : all,
+    all: isAssumedUp ? all.map((link) => ({ ...link, gaps: [] })) : withContinuedCuts(all, observed),
     omitsHealthy: isAssumedUp || isUplink || !observed.some(({ isProbed }) => isProbed),
   };
+}
+
+/** Continues each cut through a gap in the probes of both directions, if the link is still cut afterwards. */
+function withContinuedCuts(all: readonly RecordedLink[], observed: readonly ObservedLink[]): RecordedLink[] {
+  const unprobed = new Map(sitePairs(all).flatMap((pair) => pair.links.map((link) => [link, unprobedPeriods(pair)])));
+  const bySource = Map.groupBy(observed, ({ source }) => source);
+  return all.map((link) => {
+    const own = bySource.get(link.source)!.filter(({ target }) => link.target === null || target === link.target);
+    return { ...link, cuts: joinedAcrossGaps(link.cuts, unprobed.get(link)!, own) };
+  });
 }
 
 /** A site is observed while any of its links is. */
@@ -76,16 +86,19 @@ function withoutDownHosts(observed: readonly ObservedLink[], into: TraceBuilder)
       into.log.note(
         'a target that sends no probes may have been down while nobody reached it, but is replayed with cut links; to read the targets as machines, pass --columns node=COLUMN',
       );
-    down.set(host, whileUnprobed(unreachable, outgoing.get(host) ?? []));
+    const own = outgoing.get(host) ?? [];
+    const silent = whileUnprobed(unreachable, own, commonGaps(incoming));
+    // The parts of an outage must end exactly at the host's gaps to count as one.
+    const gaps = commonGaps([...incoming, ...own]);
+    down.set(host, periodsWithout(joinedAcrossGaps(silent, gaps, [...incoming, ...own]), gaps));
     for (const { from, to } of down.get(host)!) {
       const { line } = incoming[0]!;
       into.outage(into.node(host), from, to, line);
     }
   }
-  const outages = [...down.values()].flat().length;
-  if (outages > 0)
+  if (down.values().some((outages) => outages.length > 0))
     into.log.note(
-      `${counted(outages, 'time')}, nobody reached a host and it sent no probes, so it is taken to be down; if it was only cut off, pass --means partition`,
+      'a host that nobody reached, and that sent no probes, is taken to be down; if it was only cut off, pass --means partition',
     );
   return observed.map((link) => {
     const ofEnds = unitedPeriods([link.source, link.target].flatMap((host) => down.get(host) ?? []));
@@ -124,7 +137,7 @@ function withDirections(observed: readonly ObservedLink[], { options, log }: Tra
 function directedCuts(link: ObservedLink, opposite: ObservedLink): LinkPeriod[] {
   // A probe needs both directions, so one that fails may mean either, unless the opposite probes succeed.
   const withInherited = (own: ObservedLink, other: ObservedLink): LinkPeriod[] =>
-    unitedPeriods([...own.cuts, ...whileUnprobed(other.cuts, [own]), ...cutsMissedBy(own, other)]);
+    unitedPeriods([...own.cuts, ...whileUnprobed(other.cuts, [own], other.gaps), ...cutsMissedBy(own, other)]);
   const cuts = withInherited(link, opposite);
   const shared = commonPeriods(cuts, withInherited(opposite, link));
   return unitedPeriods([...shared, ...beyondFringes(cuts, shared, link)]);

@@ -75,6 +75,11 @@ export class ProbeTiming {
     return this.cadence.intervalAt(Math.max(0, firstIndex(this.times, (other) => other > time) - 1));
   }
 
+  /** Like `intervalAt`, for a time at which the probes are lost. */
+  intervalWhileLost(time: number): number {
+    return Math.max(this.intervalAt(time), this.afterLoss);
+  }
+
   /** True if some probe in this period was answered. */
   hasReplyIn({ from, to }: LinkPeriod): boolean {
     const { times, losses } = this;

@@ -3,7 +3,7 @@ import { mean, sumOf } from '../../../../harness/statistics.js';
 import type { Estimate } from '../../../../analysis/report/html/estimate.js';
 import type { DirectCount, Replay } from '../fleet/replay.js';
 import type { Measured } from '../measured.js';
-import { countedFraction, worstCase } from './counted-estimates.js';
+import { casesOf, countedFraction } from './counted-estimates.js';
 import {
   estimateOf,
   exactly,
@@ -59,11 +59,23 @@ export function countedLossFraction(count: DirectCount): Estimate {
   return countedFraction(count, ({ dataLostAt }) => dataLostAt !== null);
 }
 
-/** Widens a mean time to data loss down to that of the count in which every unobserved disk is wiped. */
-export function allowingForUnobserved(estimate: Estimate, count: DirectCount): Estimate {
-  if (count.placements.every((placement) => placement.worstCase === undefined)) return estimate;
-  const { low } = meanTimeToLoss(exposureOf(countedLossTimes(worstCase(count)), count.until));
-  return spanning(estimate, { low, high: low });
+/** Widens a mean time to data loss to the earliest and the latest losses that other states in the gaps would cause. */
+export function allowingForUnobserved(estimate: Estimate, { placements, until }: DirectCount): Estimate {
+  if (placements.every(({ gaps }) => gaps === undefined)) return estimate;
+  const timeToLoss = (choose: (...times: Micros[]) => Micros): Estimate => {
+    const times = placements.map((placement) =>
+      choose(...casesOf(placement).map(({ dataLostAt }) => dataLostAt ?? Infinity)),
+    );
+    const lossTimes = times.map((time) => (time === Infinity ? null : time));
+    return meanTimeToLoss(exposureOf(lossTimes, until));
+  };
+  // The protocol's own losses may put the upper end below that of the count, unless a loss depends on the gaps.
+  const mayBeLater = placements.some(
+    (placement) =>
+      placement.dataLostAt !== null &&
+      casesOf(placement).some(({ dataLostAt }) => (dataLostAt ?? Infinity) > placement.dataLostAt!),
+  );
+  return spanning(estimate, { low: timeToLoss(Math.min).low, high: mayBeLater ? timeToLoss(Math.max).high : 0 });
 }
 
 /** Returns the durability of one configuration with a trace: the counted losses, plus those that the protocol adds. */

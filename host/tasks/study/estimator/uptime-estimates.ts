@@ -5,8 +5,17 @@ import type { DirectCount, Replay } from '../fleet/replay.js';
 import type { Measured } from '../measured.js';
 import { plannedEnd } from '../service-metrics.js';
 import { contradictsElections, electionError, runNeedingMoreNodes } from './count-doubts.js';
-import { countedDowntime, countedMean, countedOutages, unobservedTime, type CountOf } from './counted-estimates.js';
-import { exactly, mapEstimate, sumOfEstimates, weightedEstimate } from './intervals.js';
+import {
+  countedDowntime,
+  countedMean,
+  countedOutages,
+  meanOfGaps,
+  observedDowntime,
+  observedTime,
+  unobservedTime,
+  type CountOf,
+} from './counted-estimates.js';
+import { exactly, mapEstimate, spanning, sumOfEstimates, weightedEstimate } from './intervals.js';
 import type { OutageAccount, Tally } from './outage-account.js';
 import { strataOf, weightsOf } from './strata.js';
 import { stratifiedSum } from './stratified-sum.js';
@@ -15,6 +24,8 @@ import { stratifiedSum } from './stratified-sum.js';
  * Downtime is the time without a quorum, counted over all placements, plus the time that the protocol adds, simulated on a
  * stratified sample of them. Without a count, the second term is all of the downtime.
  */
+
+export const OBSERVED_DOWNTIME = 'observed downtime';
 
 export type EstimatesByName = Record<string, Estimate | null>;
 
@@ -55,9 +66,14 @@ function silenceEstimate(replay: Replay, runs: readonly Measured[]): Estimate | 
   return estimate && inMs({ ...estimate, high: Math.min(until, estimate.high + unobservedTime(replay.count)) });
 }
 
-/** Converts a time that is lost to the percentage of the trace that is left. */
-export function percentageLeft(lost: Estimate, until: Micros): Estimate {
-  return mapEstimate(lost, (time) => 100 * (1 - time / until));
+/**
+ * Converts a time that is lost to the percentage that is left. The mean is a percentage of the observed time, because the rest is
+ * no uptime. The interval allows for any state in the gaps, so it refers to the whole trace.
+ */
+export function percentageLeft(lost: Estimate, count: DirectCount, countOf?: CountOf): Estimate {
+  const leftOf = (total: Micros, time: Micros): number => 100 * Math.max(0, 1 - time / total);
+  const ofTrace = mapEstimate(lost, (time) => leftOf(count.until, time));
+  return spanning(exactly(leftOf(observedTime(count, countOf) || count.until, lost.mean)), ofTrace);
 }
 
 export function inMs(time: Estimate): Estimate {
@@ -96,11 +112,7 @@ function estimatesIn(scope: Scope, replay: Replay, all: readonly Measured[]): Es
   const { count } = replay;
   const { until } = count;
   const hasCount = usesCount(replay, all);
-  const countedTerms = [
-    countedDowntime(count, scope.countOf),
-    electionError(count.placements.map(scope.countOf), runs),
-  ];
-  const counted = hasCount ? sumOfEstimates(countedTerms, until) : { mean: 0, low: 0, high: unobservedTime(count) };
+  const { counted, observed } = countedTerms(count, scope.countOf, hasCount ? runs : undefined);
   const ofScope = all.map((run) => ({ seed: run.seed, account: scope.accountOf(run) }));
   // Without a model that holds, service may stop whenever a member is down, in the placements that no run has.
   const lacksModel = hasCount ? runNeedingMoreNodes(replay, ofScope) !== undefined : count.placements.length > 1;
@@ -112,11 +124,14 @@ function estimatesIn(scope: Scope, replay: Replay, all: readonly Measured[]): Es
     return { ...sum, high: Math.max(sum.high, possible) };
   };
   const added = simulated(() => 0);
-  const most = sumOfEstimates([counted, simulated(({ missing }) => missing)], until);
-  const least = sumOfEstimates([counted, simulated(({ undecided }) => -undecided)], until);
-  const middle = sumOfEstimates([counted, added], until);
+  const withMissing = simulated(({ missing }) => missing);
+  const withoutUndecided = simulated(({ undecided }) => -undecided);
+  const sumOf = (first: Estimate, second: Estimate): Estimate => sumOfEstimates([first, second], until);
   // The interval also covers whatever happened in the unmeasured time.
-  const downtime = { ...middle, low: Math.min(middle.low, least.low), high: Math.max(middle.high, most.high) };
+  const downtimeWith = (term: Estimate): Estimate =>
+    spanning(sumOf(term, added), { low: sumOf(term, withoutUndecided).low, high: sumOf(term, withMissing).high });
+  const downtime = downtimeWith(counted);
+  const left = (lost: Estimate): Estimate => percentageLeft(lost, count, scope.countOf);
 
   // If one outage can span several losses of the quorum, their number does not add up.
   const addsOutages = hasCount && !runs.some(({ joinsLosses }) => joinsLosses);
@@ -128,13 +143,36 @@ function estimatesIn(scope: Scope, replay: Replay, all: readonly Measured[]): Es
     }),
   ]);
   return {
-    uptime: percentageLeft(downtime, until),
-    quorum: replay.isCounted ? percentageLeft(countedDowntime(count, scope.countOf), until) : null,
+    uptime: left(downtime),
+    quorum: replay.isCounted ? left(countedDowntime(count, scope.countOf)) : null,
     downtime: inMs(downtime),
+    [OBSERVED_DOWNTIME]: inMs(downtimeWith(observed)),
     outages,
     added: hasCount ? inMs(added) : null,
-    'uptime at least': percentageLeft(most, until),
-    'uptime at most': percentageLeft(least, until),
+    'uptime at least': left(sumOf(counted, withMissing)),
+    'uptime at most': left(sumOf(counted, withoutUndecided)),
+  };
+}
+
+/**
+ * Returns the time without a quorum, with an interval for the whole trace and with one for the observed time.
+ *
+ * @param runs undefined if all downtime is simulated. Only the gaps then add an error, since the runs replay the outages that
+ *   span them and no others
+ */
+function countedTerms(
+  count: DirectCount,
+  countOf: CountOf,
+  runs: readonly OutageAccount[] | undefined,
+): Record<'counted' | 'observed', Estimate> {
+  if (runs === undefined) {
+    const observed = { mean: 0, low: -meanOfGaps(count, ({ spanned }) => spanned), high: 0 };
+    return { counted: { ...observed, high: unobservedTime(count) }, observed };
+  }
+  const ofElections = electionError(count.placements.map(countOf), runs);
+  return {
+    counted: sumOfEstimates([countedDowntime(count, countOf), ofElections], count.until),
+    observed: sumOfEstimates([observedDowntime(count, countOf), ofElections], count.until),
   };
 }
 

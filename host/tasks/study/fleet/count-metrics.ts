@@ -1,5 +1,10 @@
 import type { Estimate } from '../../../../analysis/report/html/estimate.js';
-import { countedDowntime, countedFraction, countedMean, countedOutages } from '../estimator/counted-estimates.js';
+import {
+  countedDowntime,
+  countedFraction,
+  countedOutages,
+  countedReplacements,
+} from '../estimator/counted-estimates.js';
 import {
   allowingForUnobserved,
   countedLossFraction,
@@ -29,7 +34,7 @@ const QUORUM: readonly CountMetric[] = [
     name: 'counted quorum',
     says: 'percentage of time with a quorum',
     unit: '%',
-    estimate: (count) => percentageLeft(countedDowntime(count), count.until),
+    estimate: (count) => percentageLeft(countedDowntime(count), count),
   },
   {
     name: 'counted downtime',
@@ -50,7 +55,7 @@ const REPLACEMENTS: CountMetric = {
   name: 'counted replacements',
   says: 'number of members replaced',
   unit: '',
-  estimate: (count) => countedMean(count, ({ replacements }) => replacements, 1),
+  estimate: countedReplacements,
 };
 
 const DURABILITY: readonly CountMetric[] = [

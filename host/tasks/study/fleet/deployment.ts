@@ -2,8 +2,9 @@ import { definedFields } from '../../../../base/maps.js';
 import { UsageError } from '../../../../base/errors.js';
 import { seconds, US_PER_SECOND } from '../../../../engine/time.js';
 import { fleetOf, type Fleet, type FleetMachine } from '../../../../analysis/failure-logs/fleet/fleet.js';
+import type { GapAssumption } from '../../../../analysis/failure-logs/fleet/gap-assumptions.js';
 import type { Member } from '../../../../analysis/failure-logs/fleet/membership.js';
-import { hasTurnover, peakSize } from '../../../../analysis/failure-logs/fleet/turnover.js';
+import { hasTurnover, observedPeriods, peakSize } from '../../../../analysis/failure-logs/fleet/turnover.js';
 import type { FailureRecord } from '../../../../analysis/failure-logs/record.js';
 import {
   DEFAULT_COUNT,
@@ -45,8 +46,12 @@ export interface Deployment {
    * the count need not know. With `positions`, each order of the sites is a placement.
    */
   readonly varies: 'nothing' | 'names' | 'positions';
-  /** Returns the members of a placement. They depend only on its number, which is also the seed that simulates it. */
-  membersOf(placement: number): readonly Member[];
+  /**
+   * Returns the members of a placement. They depend only on its number, which is also the seed that simulates it.
+   *
+   * @param assumed the outages by which members are replaced, if they are not those of the log
+   */
+  membersOf(placement: number, assumed?: GapAssumption): readonly Member[];
 }
 
 /**
@@ -73,7 +78,7 @@ export async function deploymentOf(
   const replacement = replacementOf(plan);
   const groupSize = Math.min(nodes, plan.groupSize ?? nodes);
   const candidates = fixed === undefined || replacement !== undefined ? fleet.machines : fixed.machines;
-  const population = { plan, fleet, nodes, groupSize, domains };
+  const population = { plan, fleet, nodes, groupSize, domains, observed: observedPeriods(fleet) };
   return {
     plan,
     fleet,
@@ -101,7 +106,7 @@ function drawnPlacements(population: Population, variation: 'names' | 'positions
       all !== undefined && variation === 'names' && population.plan.geography?.nodes === undefined
         ? 'names'
         : 'nothing',
-    membersOf: (number) => placedMembers(population, number, all?.[number - 1]),
+    membersOf: (number, assumed) => placedMembers(population, number, all?.[number - 1], assumed),
   };
 }
 
@@ -118,8 +123,8 @@ function fixedPlacements(
   return {
     placements: Math.max(withSpares, varies === 'positions' ? orderCount(nodes) : 1),
     varies,
-    membersOf: (number) =>
-      placedMembers(population, number, varies === 'positions' ? inOrder(machines, number) : machines),
+    membersOf: (number, assumed) =>
+      placedMembers(population, number, varies === 'positions' ? inOrder(machines, number) : machines, assumed),
   };
 }
 

@@ -2,9 +2,11 @@ import { setImmediate } from 'node:timers/promises';
 import type { Micros } from '../../../../engine/index.js';
 import { countGroup, visitPeriods, type GroupCount } from '../../../../analysis/failure-logs/fleet/count-group.js';
 import { expectedLosses, type ExpectedLoss } from '../../../../analysis/failure-logs/fleet/expected-losses.js';
+import { downInGaps, unchangedInGaps, upInGaps } from '../../../../analysis/failure-logs/fleet/gap-assumptions.js';
+import { gapCasesOf, type GapCase, type GapCases } from '../../../../analysis/failure-logs/fleet/gap-cases.js';
 import { linksOfMembers, MemberCuts } from '../../../../analysis/failure-logs/fleet/member-cuts.js';
 import { outagesOf, type Member } from '../../../../analysis/failure-logs/fleet/membership.js';
-import { worstCaseOf } from '../../../../analysis/failure-logs/fleet/worst-case.js';
+import { meanTiming, timingDoubt } from '../../../../analysis/failure-logs/fleet/timing-doubt.js';
 import { partitionPeriods } from '../../../../analysis/failure-logs/links/count-partitions.js';
 import { linksAmong } from '../../../../analysis/failure-logs/links/link-faults.js';
 import { periodCount } from '../../../../analysis/failure-logs/links/replay-links.js';
@@ -22,11 +24,12 @@ import {
   type Need,
   type QuorumRule,
 } from './survivors/quorum-table.js';
+import { replacementOf } from './trace-plan.js';
 
 /** The count runs in the main thread, which must report progress and notice an interruption. */
 export const PLACEMENTS_PER_TURN = 100;
 
-export interface SetCount extends CountedSet, GroupCount, Pick<QuorumCount, 'mayBeDown' | 'mayBeUp'> {
+export interface SetCount extends CountedSet, GroupCount, Pick<QuorumCount, 'mayBeDown' | 'mayBeUp' | 'timing'> {
   /** The `losses`, together with the periods in which the leader may be gone for lack of an election. */
   readonly expected: readonly ExpectedLoss[];
   readonly exposed: Micros;
@@ -52,7 +55,7 @@ export async function countPlacements(
     }
     const done = placements.push({
       ...summarize(deployment, members, sets, counts),
-      ...countWorstCase(deployment, members, sets),
+      ...countUnobserved(deployment, placements.length + 1, members, sets),
     });
     if (done % PLACEMENTS_PER_TURN !== 0) continue;
     progress({ stage: 'study', done, total, text: `${done} of ${total} placements counted` });
@@ -64,7 +67,6 @@ export async function countPlacements(
     until: deployment.fleet.until,
     placements,
     isExact: placements.length === total && (total === 1 || deployment.isExhaustive === true),
-    resolution: deployment.fleet.resolution ?? 0,
     lossLengths,
     possibleLoss: possible,
     longestPartialCut: Math.min(longestCut, longestPartialPartitionOf(deployment)),
@@ -72,16 +74,45 @@ export async function countPlacements(
   };
 }
 
-function countWorstCase(
+/**
+ * Counts a placement again for other states in its gaps. A policy of replacement has a memory, so those states also decide who
+ * is a member afterwards. For example, a host that came back for a moment in each nightly gap would never be replaced.
+ */
+function countUnobserved(
   deployment: Deployment,
+  placement: number,
   members: readonly Member[],
   sets: readonly QuorumRule[],
-): Pick<PlacementCount, 'worstCase'> {
-  const worst = worstCaseOf(deployment.fleet, members);
-  if (worst === undefined) return {};
-  const changed = { ...deployment, fleet: worst.fleet };
-  const count = summarize(changed, worst.members, sets, countSets(changed, worst.members, sets));
-  return { worstCase: { ...count, unobserved: worst.unobserved } };
+): Pick<PlacementCount, 'gaps' | 'otherMemberships'> {
+  const countCase = ({ fleet, members: own }: GapCase): PlacementCount => {
+    const changed = { ...deployment, fleet };
+    return summarize(changed, own, sets, countSets(changed, own, sets));
+  };
+  const countCases = (cases: GapCases<GapCase>): GapCases<PlacementCount> => {
+    const { best, unchanged, worst } = cases;
+    return { ...cases, best: countCase(best), unchanged: countCase(unchanged), worst: countCase(worst) };
+  };
+  const cases = gapCasesOf(deployment.fleet, members);
+  if (cases === undefined) return {};
+  const gaps = countCases(cases);
+  if (replacementOf(deployment.plan) === undefined) return { gaps };
+  const otherMemberships = [upInGaps, unchangedInGaps, downInGaps]
+    .map((assumed) => deployment.membersOf(placement, assumed))
+    .filter((others, index, all) => [members, ...all.slice(0, index)].every((known) => !areSame(known, others)))
+    .map((others) => {
+      const exact = { fleet: deployment.fleet, members: others };
+      const observed = { best: exact, unchanged: exact, worst: exact, unobserved: 0, spanned: 0 };
+      return countCases(gapCasesOf(deployment.fleet, others) ?? observed);
+    });
+  return { gaps, otherMemberships };
+}
+
+function areSame(first: readonly Member[], second: readonly Member[]): boolean {
+  const isShared = ({ machine, position, from }: Member, index: number): boolean => {
+    const other = second[index]!;
+    return machine === other.machine && position === other.position && from === other.from;
+  };
+  return first.length === second.length && first.every(isShared);
 }
 
 /**
@@ -105,8 +136,10 @@ export function countSets(
     const ofMachines = countGroup(own, until, keepsQuorum);
     const { downtime, losses } = followed.length === own.length ? ofMachines : countGroup(followed, until, keepsQuorum);
     const doubts = doubtfulTimes(set, followed, until, working, isQuorum);
-    const count = { group, positions, share, ...doubts, ...ofMachines, downtime, losses };
     const canElect = electionTest(set, need);
+    // Service may depend on the quorum of an election, which is the larger one.
+    const timing = timingDoubt(followed, until, (down) => (canElect ?? isQuorum)(working(down)));
+    const count = { group, positions, share, ...doubts, timing, ...ofMachines, downtime, losses };
     if (canElect === undefined) {
       const expected = count.losses.map((loss) => ({ ...loss, probability: 1 }));
       return { ...count, expected, electionGaps: [], exposed: 0 };
@@ -187,6 +220,7 @@ function meanCount(counts: readonly SetCount[]): QuorumCount {
     leaderless: downtime - meanOf((count) => count.downtime),
     mayBeDown: meanOf(({ mayBeDown }) => mayBeDown),
     mayBeUp: meanOf(({ mayBeUp }) => mayBeUp),
+    timing: meanTiming((valueOf) => meanOf(({ timing }) => valueOf(timing))),
   };
 }
 

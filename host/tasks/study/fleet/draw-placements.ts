@@ -1,6 +1,10 @@
 import { seededStream } from '../../../../engine/random/single-draw.js';
+import type { Micros } from '../../../../engine/time.js';
+import type { Period } from '../../../../harness/load/service-sample.js';
+import { totalLength } from '../../../../harness/timeline/periods.js';
 import { allGroups } from '../../../../analysis/failure-logs/fleet/all-groups.js';
 import { isPresent, type Fleet, type FleetMachine } from '../../../../analysis/failure-logs/fleet/fleet.js';
+import type { GapAssumption } from '../../../../analysis/failure-logs/fleet/gap-assumptions.js';
 import { MachinePicker, type MachineTest } from '../../../../analysis/failure-logs/fleet/machine-picker.js';
 import { FleetMembership, type Member } from '../../../../analysis/failure-logs/fleet/membership.js';
 import { hasTurnover, successions, type Draw } from '../../../../analysis/failure-logs/fleet/turnover.js';
@@ -14,6 +18,8 @@ export interface Population {
   readonly groupSize: number;
   /** The domain of each machine by its name, if the members of a group are spread. */
   readonly domains: ReadonlyMap<string, string> | undefined;
+  /** The periods in which some machine is observed. */
+  readonly observed: readonly Period[];
 }
 
 /**
@@ -38,7 +44,8 @@ export function everyPlacement(population: Population, isOrdered: boolean): Flee
 export function placedMembers(
   population: Population,
   number: number,
-  given?: readonly FleetMachine[],
+  given: readonly FleetMachine[] | undefined,
+  assumed?: GapAssumption,
 ): readonly Member[] {
   const { plan, fleet, nodes, groupSize } = population;
   const picker = pickerOf(population, number);
@@ -47,7 +54,7 @@ export function placedMembers(
     (hasTurnover(fleet)
       ? drawWithTurnover(population, number)
       : picker.place(nodes, groupSize, undefined, leaderTest(population)));
-  return new FleetMembership(fleet, initial, picker).follow(replacementOf(plan));
+  return new FleetMembership(fleet, initial, picker, assumed).follow(replacementOf(plan));
 }
 
 /** Returns a test for the machines at the first leader's site, of which a placement needs one. Undefined if any will do. */
@@ -65,7 +72,8 @@ function pickerOf({ fleet, domains }: Population, number: number): MachinePicker
 
 /**
  * A node passes from one machine to the next, unless it is tied to its machine's links, site or spare. It then keeps a machine
- * that is present at one random time, so each is drawn in proportion to its lifetime.
+ * that is present at one random time, so each is drawn in proportion to its lifetime. That time is an observed one, or a stray
+ * row from a year earlier would put its machine into nearly every group.
  */
 function drawWithTurnover(population: Population, number: number): FleetMachine[] {
   const { plan, fleet, nodes, groupSize } = population;
@@ -74,7 +82,16 @@ function drawWithTurnover(population: Population, number: number): FleetMachine[
   const hasSites = plan.geography === undefined ? plan.trace.means === 'zone' : plan.geography.nodes === undefined;
   const isTied = fleet.links !== undefined || hasSites || replacementOf(plan) !== undefined;
   if (!isTied) return successions(draw, nodes, groupSize, fleet.until);
-  const time = fleet.until * seededStream(String(number), 'turnover', '')();
+  const time = timeAtFraction(population.observed, seededStream(String(number), 'turnover', '')());
   const present = draw((machine) => isPresent(machine, time));
   return [...present, ...draw((machine) => !present.includes(machine))].slice(0, nodes);
+}
+
+function timeAtFraction(periods: readonly Period[], fraction: number): Micros {
+  let remaining = fraction * totalLength(periods);
+  for (const { from, to } of periods) {
+    if (remaining < to - from) return from + remaining;
+    remaining -= to - from;
+  }
+  return 0;
 }

@@ -2,6 +2,8 @@ import type { Micros } from '../../../../engine/index.js';
 import type { Period } from '../../../../harness/load/service-sample.js';
 import type { Settings } from '../../../../harness/schema/settings.js';
 import type { ReplicaSet } from '../../../../harness/timeline/replica-sets.js';
+import type { GapCases } from '../../../../analysis/failure-logs/fleet/gap-cases.js';
+import type { TimingDoubt } from '../../../../analysis/failure-logs/fleet/timing-doubt.js';
 import type { QuorumFindings } from './survivors/test-quorums.js';
 
 /**
@@ -19,11 +21,12 @@ export interface QuorumCount {
   readonly mayBeDown: Micros;
   /** The time that is counted as downtime, although that test could not confirm it. */
   readonly mayBeUp: Micros;
+  readonly timing: TimingDoubt;
 }
 
 /**
- * The count for one placement, if nothing fails while it is unobserved. With several groups, it has their mean, and their first
- * loss of data.
+ * The count for one placement as its run replays it, in which no outage begins in unobserved time. With several groups, it has
+ * their mean, and their first loss of data.
  */
 export interface PlacementCount extends QuorumCount {
   /** Present if there are several groups. */
@@ -39,8 +42,10 @@ export interface PlacementCount extends QuorumCount {
   /** The number of outages of its members, and of periods of trouble on their links. */
   readonly faults: number;
   readonly replacements: number;
-  /** The count if everything is down while it is unobserved, and the time in which anything is. Absent if there is none. */
-  readonly worstCase?: PlacementCount & { readonly unobserved: Micros };
+  /** The counts for other states in the unobserved time. Absent if there is none. */
+  readonly gaps?: GapCases<PlacementCount>;
+  /** The same for each other sequence of members to which a policy of replacement can lead, depending on those states. */
+  readonly otherMemberships?: readonly GapCases<PlacementCount>[];
 }
 
 /** The direct count of one configuration. */
@@ -49,8 +54,6 @@ export interface DirectCount {
   readonly placements: readonly PlacementCount[];
   /** True if every possible placement was counted once, so that their mean has no sampling error. */
   readonly isExact: boolean;
-  /** See `Fleet.resolution`. */
-  readonly resolution: Micros;
   /** The mean number of losses of the quorum per placement, by their length in three digits. */
   readonly lossLengths: ReadonlyMap<Micros, number>;
   /** The length of the longest loss that the machines' outages could cause if they coincided. */

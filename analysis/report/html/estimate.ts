@@ -28,7 +28,7 @@ export interface Estimates {
   readonly isExact?: boolean;
   /** The percentage of the trace in which some member or link was unobserved, if there is any. */
   readonly unobserved?: number;
-  /** In that case, the time for which the log shows whether there was a quorum, in microseconds. */
+  /** With a trace, the time for which the log shows whether there was a quorum, in microseconds. */
   readonly observedTime?: number;
   /** The number of replicas of each key, if a group has more nodes than that. */
   readonly replicas?: number;

@@ -155,7 +155,7 @@ export function unobservedText(rows: readonly Estimates[]): string | false {
   const amount = `${percentages.every((percentage) => percentage === most) ? '' : 'up to '}${most} %`;
   return (
     most > 0 &&
-    `Some member or link was unobserved for ${amount} of the time. The intervals of downtime allow for any state in that time.`
+    `Some member or link was unobserved for ${amount} of the time. The means describe the observed time, and the intervals of downtime and uptime allow for any state in the rest.`
   );
 }
 

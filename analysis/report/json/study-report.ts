@@ -98,6 +98,9 @@ const serviceWarning = z.object({
   reproduce: z.string().optional().describe('The command that repeats a run with the violation or the warning'),
 });
 
+/** The name of the metric that a study has if its trace has gaps. */
+export const OBSERVED_DOWNTIME = 'observed downtime';
+
 const scenario = z.object({
   kind: z.literal('scenario'),
   scenario: z.string(),
@@ -112,7 +115,7 @@ const scenario = z.object({
   observedTime: z
     .number()
     .optional()
-    .describe('With `unobserved`, the mean time for which the log shows whether there was a quorum, in microseconds'),
+    .describe('With a trace, the mean time for which the log shows whether there was a quorum, in microseconds'),
   replicas: count.optional().describe('The number of replicas of each key, if a group has more nodes than that'),
   period: z
     .object({ from: z.number(), to: z.number() })

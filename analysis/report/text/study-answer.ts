@@ -1,9 +1,11 @@
-import type { StudyMetric } from '../json/study-report.js';
+import { US_PER_SECOND } from '../../../engine/time.js';
+import { OBSERVED_DOWNTIME, type StudyMetric } from '../json/study-report.js';
 import { configurationText } from '../html/configuration-text.js';
 import { estimateLines, uptimeBounds, type Estimate } from '../html/estimate.js';
 import { OF_REQUESTS, shownMetrics } from '../html/shown-metrics.js';
 import { replicasSuffix, type StudyRow } from '../html/study-tables.js';
 import { differenceClause, hasClearDifference } from './difference-answer.js';
+import { spanText } from './layout.js';
 
 /** A higher percentile of a timer needs hundreds of seeds, so only the full report has it. */
 const ANSWER_PERCENTILE_MAX = 0.95;
@@ -11,9 +13,9 @@ const ANSWER_PERCENTILE_MAX = 0.95;
 const OF_DURABILITY = ['mean time to data loss', 'data loss'];
 /** The metrics that answer each kind of study, with the most important one first. */
 const ANSWERS = {
-  trace: ['downtime', 'uptime', 'added'],
-  geography: ['downtime', 'uptime', 'unanswered', 'p50', 'p99'],
-  scenarios: ['downtime', 'unanswered', 'availability', 'throughput', 'p50', 'p99'],
+  trace: [OBSERVED_DOWNTIME, 'downtime', 'uptime', 'added'],
+  geography: [OBSERVED_DOWNTIME, 'downtime', 'uptime', 'unanswered', 'p50', 'p99'],
+  scenarios: [OBSERVED_DOWNTIME, 'downtime', 'unanswered', 'availability', 'throughput', 'p50', 'p99'],
 } as const;
 
 /** The metrics that answer a study's question. */
@@ -56,7 +58,7 @@ export function answerText(metrics: readonly StudyMetric[], rows: readonly Study
   const estimateOf = (row: StudyRow): Estimate => row.estimates[metric.name]!;
   const valueOf = (row: StudyRow): string => {
     const [mean = '', interval] = estimateLines(row, metric, true);
-    // A mean that rests on unobserved time must not be cited without its range.
+    // A mean from a log with gaps must not be cited without its range.
     const range = row.unobserved === undefined || metric.table === undefined ? '' : ` (${interval})`;
     return mean + unitSuffix(metric) + range;
   };
@@ -64,12 +66,22 @@ export function answerText(metrics: readonly StudyMetric[], rows: readonly Study
   const lowest = sorted[0]!;
   const highest = sorted.at(-1)!;
   const nameOf = (row: StudyRow): string => configurationText(row) + replicasSuffix(row);
-  if (rows.length === 1) return `${metric.name} ${valueOf(lowest)}`;
-  if (lowest === highest) return `${metric.name} ${valueOf(lowest)} (${nameOf(lowest)})`;
+  const isOfObserved = metric.name === OBSERVED_DOWNTIME;
+  const subject = isOfObserved ? 'downtime' : metric.name;
+  const period = isOfObserved ? ` in ${observedText(measured)} of observed time` : '';
+  if (rows.length === 1) return `${subject} ${valueOf(lowest)}${period}`;
+  if (lowest === highest) return `${subject} ${valueOf(lowest)} (${nameOf(lowest)})${period}`;
   if (valueOf(lowest) === valueOf(highest) && !hasClearDifference(metric, measured))
-    return `${metric.name} ${valueOf(lowest)} in each measured configuration`;
+    return `${subject} ${valueOf(lowest)}${period}${isOfObserved ? ',' : ''} in each measured configuration`;
   const end = (row: StudyRow): string => `${valueOf(row)} (${nameOf(row)})`;
-  return `${metric.name} from ${end(lowest)} to ${end(highest)}${differenceClause(metric, lowest, highest, measured)}`;
+  return `${subject} from ${end(lowest)} to ${end(highest)}${period}${differenceClause(metric, lowest, highest, measured)}`;
+}
+
+/** Formats the observed time, as a range if it depends on the configuration. */
+function observedText(rows: readonly StudyRow[]): string {
+  const times = rows.flatMap(({ observedTime }) => observedTime ?? []);
+  const ends = [Math.min(...times), Math.max(...times)].map((time) => spanText(time / US_PER_SECOND));
+  return [...new Set(ends)].join(' to ');
 }
 
 /** Returns the unit of a metric whose cells have none. */

@@ -3,12 +3,14 @@ import { mean, TRUSTED_VALUES_MIN } from '../../../harness/statistics.js';
 import { csvLine } from '../../../analysis/report/csv.js';
 import { configurationText, varyingSettings } from '../../../analysis/report/html/configuration-text.js';
 import { uptimeBounds, type Difference, type Estimate } from '../../../analysis/report/html/estimate.js';
+import { OBSERVED_DOWNTIME } from '../../../analysis/report/json/study-report.js';
 import { addedCorrelation, cancelsCount, type RunPair } from './estimator/added-difference.js';
+import { observedTime } from './estimator/counted-estimates.js';
 import { correlationOf, differenceOfEstimates, meanDifference, scatterOf } from './estimator/difference-intervals.js';
 import { mapEstimate, spanning } from './estimator/intervals.js';
 import { weightsOf } from './estimator/strata.js';
 import { lengthsOf } from './estimator/timer-estimates.js';
-import { percentageLeft, usesCount } from './estimator/uptime-estimates.js';
+import { usesCount } from './estimator/uptime-estimates.js';
 import type { Replay } from './fleet/replay.js';
 import { groupsOf, type Measured } from './measured.js';
 import type { Configuration, Study, Timer } from './plan.js';
@@ -107,7 +109,12 @@ function meanDifferences(comparison: Comparison, metrics: readonly DerivedMetric
     return isMeanOfRuns && pairs.length > 0 ? pairedMean(comparison, metric) : ofEstimates(comparison, metric.name);
   };
   const all = Object.fromEntries(metrics.map((metric) => [metric.name, differenceOf(metric)]));
-  return combined.has('added') ? { ...all, ...ofSharedCount(comparison, metrics) } : all;
+  if (!combined.has('added')) return all;
+  return {
+    ...all,
+    [OBSERVED_DOWNTIME]: ofEstimates(comparison, OBSERVED_DOWNTIME),
+    ...ofSharedCount(comparison, metrics),
+  };
 }
 
 /** Subtracts the configurations' own estimates. Without a correlation, they count as independent. */
@@ -148,9 +155,10 @@ function ofSharedCount(comparison: Comparison, metrics: readonly DerivedMetric<M
     return {};
   const added = ofEstimates(comparison, 'added', addedCorrelation(replay, pairs));
   if (added === null || !cancelsCount(replay, [...variant.runs, ...baseline.runs])) return { added };
-  const lost = mapEstimate(added, (timeMs) => timeMs * US_PER_MS);
-  const uptime = mapEstimate(percentageLeft(lost, replay.count.until), (percentage) => percentage - 100);
-  return { added, downtime: added, uptime: { ...uptime, pairs: added.pairs }, quorum: null };
+  const observed = observedTime(replay.count) || replay.count.until;
+  const uptime = { ...mapEstimate(added, (timeMs) => (-100 * timeMs * US_PER_MS) / observed), pairs: added.pairs };
+  const ofObserved = OBSERVED_DOWNTIME in variant.row.estimates && { [OBSERVED_DOWNTIME]: added };
+  return { added, downtime: added, ...ofObserved, uptime, quorum: null };
 }
 
 /** The metrics that `ofSharedCount` replaces, unless a timer has taken one of their names. */

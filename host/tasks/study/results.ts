@@ -2,14 +2,14 @@ import { definedFields } from '../../../base/maps.js';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
 import type { Estimate, Estimates } from '../../../analysis/report/html/estimate.js';
 import { csvLine } from '../../../analysis/report/csv.js';
-import type { StudyMetric, TimingCounts } from '../../../analysis/report/json/study-report.js';
+import { OBSERVED_DOWNTIME, type StudyMetric, type TimingCounts } from '../../../analysis/report/json/study-report.js';
 import { observedTime, unobservedTime } from './estimator/counted-estimates.js';
 import { pooledPercentiles } from './estimator/distributions.js';
 import { durabilityEstimates, meanTimeToLossOf, MTTDL } from './estimator/durability-estimates.js';
 import { mapEstimate, proportionOf, weightedEstimate } from './estimator/intervals.js';
 import { weightsOf } from './estimator/strata.js';
 import { quantileEstimate } from './estimator/timer-estimates.js';
-import { OBSERVED_DOWNTIME, uptimeEstimates, type EstimatesByName } from './estimator/uptime-estimates.js';
+import { uptimeEstimates, type EstimatesByName } from './estimator/uptime-estimates.js';
 import type { FailedRun } from './failed-runs.js';
 import { countMetricsOf, type CountMetric } from './fleet/count-metrics.js';
 import type { Replay } from './fleet/replay.js';
@@ -121,7 +121,7 @@ export interface Summed extends Configuration, Pick<Estimates, 'difference'> {
   readonly isExact?: boolean;
   /** The mean percentage of the trace in which some member or link of a placement was unobserved, if there is any. */
   readonly unobserved?: number;
-  /** In that case, the mean time for which the log shows whether there was a quorum, in microseconds. */
+  /** With a trace, the mean time for which the log shows whether there was a quorum, in microseconds. */
   readonly observedTime?: number;
   /** The number of replicas of each key, if a group has more nodes than that. */
   readonly replicas?: number;
@@ -205,7 +205,8 @@ function factsOfCount(
   return {
     ...(placements.length > 0 && { placements: placements.length }),
     ...(placements.length > 1 && isExact && { isExact }),
-    ...(unobserved > 0 && { unobserved, observedTime: observedTime(replay.count) }),
+    ...(unobserved > 0 && { unobserved }),
+    observedTime: observedTime(replay.count),
     ...definedFields(replay, ['replicas']),
   };
 }
@@ -336,15 +337,11 @@ export function* tableCsv(
       ...settings.map((name) => valueOf(given[name])),
       ...outcome,
       ...serviceNames.flatMap(cells),
-      ...(hasUnobserved ? [observedMs(counts), counts.unobserved ?? 0].map(rounded) : []),
+      ...(hasUnobserved ? [(counts.observedTime ?? NaN) / US_PER_MS, counts.unobserved ?? 0].map(rounded) : []),
       ...percentiles.flatMap(cells),
       ...(timers.length > 0 ? [lowerBounds.join('; ')] : []),
     ]);
   }
-}
-
-function observedMs({ observedTime: time }: Pick<Summed, 'observedTime'>): number | null {
-  return time === undefined ? null : time / US_PER_MS;
 }
 
 const TIMING_COUNTS = ['starts', 'intervals', 'unfinished'] as const;

@@ -58,6 +58,8 @@ it('a stray row from a year earlier leaves the downtime of the observed time as 
   expect(observedTime).toBe(30 * DAY * 1e6);
   expect(estimates['uptime']!.mean).toBeCloseTo(100 * (1 - 6 / 720), 3);
   expect(estimates['outages']!.mean).toBe(1);
+  const { stdout } = await place.run(['study', 'x.yaml']);
+  expect(stdout).toMatch(/^x: downtime 6\.00 h \(5\.87 to 6\.13\) in 30\.0 days of observed time/);
 });
 
 it('slow samples widen the interval only where the quorum depends on them', async () => {

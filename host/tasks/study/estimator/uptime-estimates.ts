@@ -1,6 +1,7 @@
 import { DEFAULT_TIMEOUT } from '../../../../engine/clients/client-phase.js';
 import { US_PER_MS, type Micros } from '../../../../engine/time.js';
 import type { Estimate } from '../../../../analysis/report/html/estimate.js';
+import { OBSERVED_DOWNTIME } from '../../../../analysis/report/json/study-report.js';
 import type { DirectCount, Replay } from '../fleet/replay.js';
 import type { Measured } from '../measured.js';
 import { plannedEnd } from '../service-metrics.js';
@@ -24,8 +25,6 @@ import { stratifiedSum } from './stratified-sum.js';
  * Downtime is the time without a quorum, counted over all placements, plus the time that the protocol adds, simulated on a
  * stratified sample of them. Without a count, the second term is all of the downtime.
  */
-
-export const OBSERVED_DOWNTIME = 'observed downtime';
 
 export type EstimatesByName = Record<string, Estimate | null>;
 

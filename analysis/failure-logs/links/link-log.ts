@@ -1,7 +1,7 @@
 import { counted } from '../../../checkers/values.js';
 import { getOrInsert } from '../../../base/maps.js';
 import { median, sumOf } from '../../../harness/statistics.js';
-import { unitedPeriods } from '../../../harness/timeline/periods.js';
+import { periodClustersOf, unitedPeriods } from '../../../harness/timeline/periods.js';
 import { Cadence, commonInterval } from '../observation/cadence.js';
 import { copyOf } from '../table/cells.js';
 import { ROWS } from '../table/input-log.js';
@@ -152,13 +152,20 @@ export class LinkLog implements SharedState, CollectedLinks {
   /** Each site gets the resolutions of all its links. The edge of a cut may move as far back as the previous probe. */
   private noteResolutions(series: readonly TimedProbes[], links: readonly ProbedLink[]): void {
     const { into } = this;
-    const edges = series.flatMap(({ source, target }, index) =>
-      links[index]!.cuts.filter(({ resolution }) => resolution > 0).flatMap(({ fromMin, toMin, resolution }) =>
-        [fromMin, toMin].map((time) => ({ time, resolution, sites: this.isUplink ? [source] : [source, target] })),
-      ),
-    );
-    for (const { time, resolution, sites } of edges.sort((a, b) => a.time - b.time))
-      for (const site of sites) into.observed.resolutions.add(into.node(site), time, resolution);
+    const edges = series.flatMap(({ source, target }, index) => {
+      const sites = this.isUplink ? [source] : [source, target];
+      const cuts = links[index]!.cuts.filter(({ resolution }) => resolution > 0);
+      return cuts.flatMap(({ fromMin, toMin, resolution }) =>
+        [fromMin, toMin].flatMap((from) => sites.map((site) => ({ site, from, to: from + resolution }))),
+      );
+    });
+    for (const [site, own] of Map.groupBy(edges, (edge) => edge.site)) {
+      // The edges of one round get a common time, which is only as exact as the slowest of their probes.
+      for (const { from, parts } of periodClustersOf(own)) {
+        const seconds = parts.reduce((most, part) => Math.max(most, part.to - part.from), 0);
+        into.observed.resolutions.add(into.node(site), from, seconds);
+      }
+    }
   }
 
   private noteInferences(series: readonly TimedProbes[], links: readonly ProbedLink[]): void {

@@ -121,12 +121,14 @@ export class ProbeTiming {
     const interval = cadence.intervalAt(begin - 1);
     if (interval === Infinity) return { from, to, fromMin: from, toMin: to, resolution: 0 };
     const earliest = Math.max(times[begin - 1] ?? -Infinity, from - interval);
+    // A missing probe delays the start by another interval.
+    const delay = begin > 0 && !this.isLast(begin - 1) ? from - times[begin - 1]! : from - earliest;
     return {
       from,
       to,
       fromMin: earliest + ROUND_INTERVALS * interval,
       toMin: times[end - 1]! + ROUND_INTERVALS * cadence.holdOf(end - 1),
-      resolution: Math.max(from - earliest, to - times[end - 1]!),
+      resolution: Math.max(delay, to - times[end - 1]!),
     };
   }
 }

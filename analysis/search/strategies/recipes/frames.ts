@@ -132,6 +132,9 @@ export const byAnyTimer: FrameRule = ({ scenario, random, begin, roundTrip, seen
   return { end, ...timeScalesOf(Math.ceil(Math.min(timer, (end - begin) / 4))) };
 };
 
+/** Without faults, no timeout expires, so the time scale is that of about ten requests in a row. */
+export const byRequests: FrameRule = ({ roundTrip }) => timeScalesOf(40 * roundTrip);
+
 /** On a slow network, an exchange of messages takes a good part of a period, so a fault often falls into it. */
 export const slowNetwork: FrameRule = ({ random, allowed, timeout, roundTrip }) => {
   const fraction = allowed.families.includes('link') ? random.pick([0, 0, 0, 1 / 8, 1 / 3]) : 0;

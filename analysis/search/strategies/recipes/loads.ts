@@ -4,7 +4,7 @@ import { requestsOf } from '../../../../engine/operations/requests-of.js';
 import { ONE_OF, variablesOf } from '../../../../engine/operations/template.js';
 import type { ProfiledFrame } from '../profiled-frame.js';
 import { drawHabits, type HabitTable, type Timeouts } from '../habits.js';
-import { drawRareWeights, drawRequestMix, mostlyReads } from './request-weights.js';
+import { drawRareWeights, drawRelatingMix, drawRequestMix, mostlyReads } from './request-weights.js';
 
 export type Load = Omit<OpeningPhase, 'until'>;
 
@@ -22,7 +22,8 @@ export interface LoadHabits {
   readonly collisions: number;
   /** True if clients ignore redirects, and so keep asking a deposed leader while others already use the new one. */
   readonly asksAnyNode: boolean;
-  readonly requests: 'mostly reads' | 'random mix' | null;
+  /** With null, only the rare requests vary. */
+  readonly requests: 'mostly reads' | 'random mix' | 'relating mix' | 'as written' | null;
 }
 
 export const LOADS = {
@@ -66,6 +67,31 @@ export const LOADS = {
     collisions: [0, 0, 0.4, 0.8],
     asksAnyNode: [false, false, true],
     requests: ['random mix', 'random mix', 'random mix', null],
+  },
+  /** A race shows only if few other requests overlap it, because they could explain its replies. */
+  relating: {
+    think: [[0, 0]],
+    patience: [null],
+    sparesRetries: [true],
+    extraClients: [2, 3],
+    keys: [1],
+    collisions: [0, 0.4],
+    asksAnyNode: [false],
+    requests: ['relating mix'],
+  },
+  /**
+   * Clients ask any node, and so often that they reach two leaders within one lease. With less patience they would find no
+   * more, and their unanswered requests would make the check slow.
+   */
+  watchful: {
+    think: [[1 / 30, 1 / 30]],
+    patience: [[1, 1]],
+    sparesRetries: [false],
+    extraClients: [2],
+    keys: [1, null],
+    collisions: [0],
+    asksAnyNode: [true],
+    requests: ['as written'],
   },
   /** Clients give up on a deposed leader soon enough to reach its successor. */
   impatient: {
@@ -115,10 +141,7 @@ export function drawLoad(frame: ProfiledFrame, table: HabitTable<LoadHabits>): L
   const { usual, onSlowNetwork } = PATIENCE_MIN_ROUND_TRIPS;
   const patienceMin = Math.max(usual * seen.roundTrip, onSlowNetwork * roundTrip);
   const patience = clients.retry === true && habits.sparesRetries ? null : habits.patience;
-  const weights = {
-    ...(requests === 'mostly reads' && mostlyReads(scenario)),
-    ...(requests === 'random mix' ? drawRequestMix(random, scenario) : drawRareWeights(random, scenario)),
-  };
+  const weights = { ...drawWeights(frame, requests) };
   return {
     ...(think && { think: { exponential: { mean: drawTime(think, seen.roundTrip) } } }),
     ...(patience && { timeout: Math.min(drawTime(patience, patienceMin), clients.timeout ?? DEFAULT_TIMEOUT) }),
@@ -128,6 +151,21 @@ export function drawLoad(frame: ProfiledFrame, table: HabitTable<LoadHabits>): L
     ...(habits.asksAnyNode && (clients.target ?? 'leader') === 'leader' && { target: 'random' as const }),
     ...(Object.keys(weights).length > 0 && { weights }),
   };
+}
+
+function drawWeights({ random, scenario }: ProfiledFrame, requests: LoadHabits['requests']): Load['weights'] {
+  switch (requests) {
+    case 'mostly reads':
+      return { ...mostlyReads(scenario), ...drawRareWeights(random, scenario) };
+    case 'random mix':
+      return drawRequestMix(random, scenario);
+    case 'relating mix':
+      return drawRelatingMix(random, scenario);
+    case 'as written':
+      return undefined;
+    case null:
+      return drawRareWeights(random, scenario);
+  }
 }
 
 function hasChoices({ operations }: ClientsConfig): boolean {

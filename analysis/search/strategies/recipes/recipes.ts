@@ -2,6 +2,7 @@ import type { HabitTable } from '../habits.js';
 import { barrier } from '../schedules/barrier.js';
 import { interruptions } from '../schedules/interrupt.js';
 import { lateLabel } from '../schedules/late-label.js';
+import { lateRareMessage } from '../schedules/late-rare-message.js';
 import { leftBehind } from '../schedules/left-behind.js';
 import { withMembershipMoves } from '../schedules/membership-moves.js';
 import { lossyNetwork, unreliableNetwork } from '../schedules/network-rules.js';
@@ -12,7 +13,16 @@ import { repeat } from '../schedules/repeat.js';
 import { sweep } from '../schedules/sweep.js';
 import { flawedLinks } from '../schedules/throughout.js';
 import { askedFor, conditions, settingsOnly, storageEpisodes, withoutLateSyncs } from './additions.js';
-import { byAnyTimer, byLongestTimer, byReactions, fewerNodes, lasting, oneCluster, slowNetwork } from './frames.js';
+import {
+  byAnyTimer,
+  byLongestTimer,
+  byReactions,
+  byRequests,
+  fewerNodes,
+  lasting,
+  oneCluster,
+  slowNetwork,
+} from './frames.js';
 import { LOADS } from './loads.js';
 import { forSafety, withItsEnding, withRecovery } from './proposals.js';
 import type { Recipe } from './recipe.js';
@@ -106,6 +116,22 @@ export const RECIPES = {
     frame: [fewerNodes, byReactions, lasting(6, 12)],
     schedule: flawedLinks,
     load: LOADS.racing,
+    additions: [],
+    ending: forSafety,
+  },
+  /** Requests that relate objects first build a deep structure, and then race in it. A fault would only slow that down. */
+  relatingRace: {
+    frame: [fewerNodes, byRequests, lasting(10, 14)],
+    schedule: () => ({ faults: [] }),
+    load: LOADS.relating,
+    additions: [],
+    ending: forSafety,
+  },
+  /** Some damage is gone before an ordinary client looks, such as a lease that is wrong for 50 ms. */
+  lateRareMessage: {
+    frame: [fewerNodes, byReactions, lasting(6, 12)],
+    schedule: lateRareMessage,
+    load: LOADS.watchful,
     additions: [],
     ending: forSafety,
   },

@@ -1,5 +1,6 @@
 import { READ_SYNONYMS } from '../../../../checkers/models/register.js';
-import type { OpeningPhase } from '../../../../engine/index.js';
+import type { OpeningPhase, Plain } from '../../../../engine/index.js';
+import { withChoices } from '../../../../engine/operations/template.js';
 import { historyCheckOf, sumOf, type PlanRandom, type Scenario } from '../../../../harness/search-entry.js';
 
 type Weights = OpeningPhase['weights'];
@@ -10,6 +11,8 @@ const READS_PER_UPDATE = 3;
 /** The probability that a random mix keeps a request, and the possible weights of one that it keeps. */
 const KEPT = 0.7;
 const MIXED_WEIGHTS = [1, 1, 2, 4];
+/** The weight of a request that relates objects, where the others have at most 1. */
+const RELATING_WEIGHT = 6;
 
 /**
  * Applies swarm testing (Groce et al., ISSTA 2012) to the workload. One request can mask a bug in another: a `remove`,
@@ -23,6 +26,38 @@ export function drawRequestMix(random: PlanRandom, scenario: Scenario): Weights 
   const weightOf = (request: string): number =>
     kept.includes(request) || random.chance(KEPT) ? random.pick(MIXED_WEIGHTS) : 0;
   return Object.fromEntries(requests.map((request) => [request, weightOf(request)]));
+}
+
+/** Favours the requests that relate objects. The reads stay, and each other request is omitted from half of the runs. */
+export function drawRelatingMix(random: PlanRandom, scenario: Scenario): Weights {
+  const relating = relatingRequestsOf(scenario);
+  const reads = readRequestsOf(scenario);
+  const weightOf = (request: string, usual: number): number => {
+    if (relating.includes(request)) return RELATING_WEIGHT;
+    return usual > 0 && (reads.includes(request) || random.chance(0.5)) ? 1 : 0;
+  };
+  return Object.fromEntries([...usualWeights(scenario)].map(([request, usual]) => [request, weightOf(request, usual)]));
+}
+
+/**
+ * Returns the updates that name two objects of one kind, such as a rename or a transfer. Two of them can each read the
+ * object that the other writes, which is write skew (Berenson et al., SIGMOD 1995).
+ */
+export function relatingRequestsOf(scenario: Scenario): string[] {
+  const reads = readRequestsOf(scenario);
+  return (scenario.clients?.operations ?? [])
+    .filter(({ request, args = null, weight = 1 }) => weight > 0 && !reads.includes(request) && hasRelatedChoices(args))
+    .map(({ request }) => request);
+}
+
+/** True if two `$oneOf` lists of the arguments have a value in common. */
+function hasRelatedChoices(args: Plain): boolean {
+  const values: Plain[] = [];
+  withChoices(args, (list) => {
+    values.push(...new Set(list));
+    return null;
+  });
+  return new Set(values).size < values.length;
 }
 
 /**

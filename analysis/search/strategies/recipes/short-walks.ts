@@ -12,6 +12,7 @@ import {
   type Scenario,
 } from '../../../../harness/search-entry.js';
 import { NO_OUTAGES, untriedOutages } from '../../fuzz/omitted-search.js';
+import { mayVaryLoad } from '../horizon.js';
 import { afterOwnTimeline } from '../plan-of.js';
 import { limitsOfProbes } from '../probes/limits-of-probes.js';
 import { neededNodes } from '../probes/needed-nodes.js';
@@ -21,9 +22,30 @@ import { SEEDS_ON_REQUEST } from '../weights.js';
 import { forSafety, toTheEnd } from './proposals.js';
 import { follow, type Recipe } from './recipe.js';
 import { RECIPES } from './recipes.js';
+import { relatingRequestsOf } from './request-weights.js';
 
-export const walk = walks('walk', longWalkOf, RECIPES.walk);
-export const calm = walks('calm', () => RECIPES.race, RECIPES.calm);
+/** The recipes of a seed's runs, in their order. */
+interface SeedRecipes {
+  readonly first: (context: SearchContext) => Recipe;
+  readonly last: Recipe;
+  /** A further run of some seeds, whose bugs show only under its own load. */
+  readonly extra: (context: SearchContext) => Recipe | null;
+}
+
+/** One in this many seeds of `walk` has a run with a late rare message. */
+const SEEDS_PER_RARE_MESSAGE = 6;
+
+export const walk = walks('walk', {
+  first: longWalkOf,
+  last: RECIPES.walk,
+  extra: ({ turn }) => ((turn + 1) % SEEDS_PER_RARE_MESSAGE === 0 ? RECIPES.lateRareMessage : null),
+});
+
+export const calm = walks('calm', {
+  first: () => RECIPES.race,
+  last: RECIPES.calm,
+  extra: ({ scenario }) => (relatingRequestsOf(scenario).length > 0 ? RECIPES.relatingRace : null),
+});
 
 /**
  * An ending costs as much as fifteen timeouts of faults, so every other long walk has none. With changes of membership all
@@ -35,7 +57,7 @@ function longWalkOf({ scenario, turn }: SearchContext): Recipe {
 }
 
 /** Returns a strategy whose seeds have two runs, which together cost about as much as one run of full length. */
-function walks(name: 'walk' | 'calm', firstOf: (context: SearchContext) => Recipe, last: Recipe): Strategy {
+function walks(name: 'walk' | 'calm', { first, last, extra }: SeedRecipes): Strategy {
   return {
     name,
     weight(scenario) {
@@ -46,8 +68,11 @@ function walks(name: 'walk' | 'calm', firstOf: (context: SearchContext) => Recip
     *propose(context) {
       const { scenario, seed } = context;
       if (descriptionOf(scenario).whyNoWalk !== null) return;
-      if (affordsTwoRuns(scenario)) yield follow(firstOf(context), context, `${name} 0 of ${seed}`)!;
+      if (affordsTwoRuns(scenario)) yield follow(first(context), context, `${name} 0 of ${seed}`)!;
       yield follow(withFinalChecks(scenario, last), context, `${name} 1 of ${seed}`)!;
+      const recipe = affordsTwoRuns(scenario) && mayVaryLoad(scenario) ? extra(context) : null;
+      const proposal = recipe && follow(recipe, context, `${name} 2 of ${seed}`);
+      if (proposal !== null) yield { ...proposal, isExtra: true };
     },
     limits: (context) => [...limitsOfProbes(context), ...sparedNodes(context)],
   };

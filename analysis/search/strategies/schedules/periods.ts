@@ -142,7 +142,7 @@ function makeMove(walker: Walker, move: Move, at: Micros, lasts: Micros): Schedu
 }
 
 /** Turns the parts of a move into faults that end in time. With `when`, the move waits for that event. */
-function placed(parts: readonly Part[], at: Micros, end: Micros, when?: Trigger): Fault[] {
+export function placed(parts: readonly Part[], at: Micros, end: Micros, when?: Trigger): Fault[] {
   return parts.flatMap((part): Fault[] => {
     const { offset, upon } = part;
     const from = at + offset;

@@ -50,6 +50,9 @@ export const STORAGE_TUNING_DRAFTS: readonly string[] = ['segmented-raft', 'tabl
 /** The protocols that only measure that search. Move one to the list above before you tune on it. */
 export const STORAGE_HELD_OUT_DRAFTS: readonly string[] = ['checkpoint-store', 'mirrored-log'];
 
+/** Bugs that need a late rare message, or a race in a deep structure. The search has a run for each kind. */
+const RARE_TUNING_DRAFTS: readonly string[] = ['handover', 'file-tree'];
+
 /** The sets by their names on the command line. */
 export const DRAFT_SETS: Readonly<Record<string, readonly string[]>> = {
   'held-out': HELD_OUT_DRAFTS,
@@ -64,6 +67,7 @@ export const DRAFT_SETS: Readonly<Record<string, readonly string[]>> = {
   'membership-tuning': MEMBERSHIP_TUNING_DRAFTS,
   'storage-held-out': STORAGE_HELD_OUT_DRAFTS,
   'storage-tuning': STORAGE_TUNING_DRAFTS,
+  'rare-tuning': RARE_TUNING_DRAFTS,
 };
 
 const YAML_DRAFTS: readonly string[] = [

@@ -19,6 +19,7 @@ const BENCHMARKS = {
   explore: { measures: 'exploration, beside SPIN' },
   strategies: { measures: 'the time that each search strategy needs to find each bug' },
   'first-drafts': { measures: 'how often a default campaign finds the bugs of the benchmark protocols' },
+  rates: { measures: "each benchmark bug's failures per CPU second, beside the recorded rate" },
   spellings: { measures: 'the bugs that a campaign still reports after a harmless edit of the scenario' },
   weights: { measures: "each strategy's failures per CPU second, and whether other weights would find more bugs" },
   invariants: { measures: 'the slips in invariants that a campaign notices, and the cost of that', runsSource: true },

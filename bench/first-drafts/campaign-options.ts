@@ -31,10 +31,15 @@ export function selectedNames(given: readonly string[], known: readonly string[]
   return given.length > 0 ? given : known;
 }
 
+/** Returns the protocols that the names of sets and protocols select, or all if none is given. */
+export function selectedDrafts(given: readonly string[]): string[] {
+  const targets = selectedNames(given, Object.entries(DRAFT_SETS).flat(2));
+  return [...new Set(targets.flatMap((target) => DRAFT_SETS[target] ?? target))];
+}
+
 export function campaignOptionsOf({ values, positionals }: ParsedArguments): CampaignOptions {
-  const targets = selectedNames(positionals, Object.entries(DRAFT_SETS).flat(2));
   return {
-    drafts: [...new Set(targets.flatMap((target) => DRAFT_SETS[target] ?? target))],
+    drafts: selectedDrafts(positionals),
     campaigns: Math.ceil(positiveOption('campaigns', values.campaigns)),
     runs: Math.ceil(positiveOption('runs', values.runs)),
     twins: values.twins,

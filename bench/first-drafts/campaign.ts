@@ -18,10 +18,14 @@ export interface Campaign {
   readonly seconds: number;
 }
 
-interface SeriesOptions extends CampaignOptions {
+interface CampaignLimits extends Pick<CampaignOptions, 'runs'> {
   /** True if the first failure or warning ends a campaign, and no further campaign follows. */
   readonly endsAtFirstReport?: boolean;
+  /** The CPU time after which a campaign starts no further seed. */
+  readonly secondsMax?: number;
 }
+
+type SeriesOptions = CampaignOptions & CampaignLimits;
 
 const clock = cpuClock();
 
@@ -34,17 +38,16 @@ export async function correctedDraft(draft: string): Promise<Subject> {
 }
 
 /** Returns the bugs of a draft, or with `twins` its corrected protocol. */
-export async function subjectsOfDraft(draft: string, { twins }: CampaignOptions): Promise<Subject[]> {
+export async function subjectsOfDraft(draft: string, { twins }: Pick<CampaignOptions, 'twins'>): Promise<Subject[]> {
   if (twins) return [await correctedDraft(draft)];
   const bugs = await subjectsOf(scenarioFileOf(draft));
   return bugs.map((subject) => ({ ...subject, name: `${draft} ${subject.bug}` }));
 }
 
-/** Runs the seeds of `fuzz --seed FIRST`. Each campaign has its own copy of the scenario, and so makes its own probes. */
-function runCampaign({ scenario: written, bug }: Subject, first: number, options: SeriesOptions): Campaign {
-  // Each campaign has its own copy of the scenario, so that it pays for its own profiling runs.
-  const scenario = { ...written };
+/** Runs the seeds of `fuzz --seed FIRST`. Campaigns on the same scenario object share its profiling runs. */
+export function runCampaign({ scenario, bug }: Subject, first: number, options: CampaignLimits): Campaign {
   const startNs = clock.nowNs();
+  const secondsSoFar = (): number => (clock.nowNs() - startNs) / 1e9;
   let failure: SeedOutcome | undefined;
   let warning: SeedOutcome | undefined;
   const withoutBug = (seed: string): SeedOutcome | undefined =>
@@ -58,19 +61,25 @@ function runCampaign({ scenario: written, bug }: Subject, first: number, options
       if (withoutBug(seed)?.verdict !== 'violation') failure = outcome;
     } else if (isFirstWarning && withoutBug(seed)?.warnings === undefined) warning = outcome;
     if (options.endsAtFirstReport && warning !== undefined) break;
+    if (options.secondsMax !== undefined && secondsSoFar() >= options.secondsMax) break;
   }
-  return { runs, failure, warning, seconds: (clock.nowNs() - startNs) / 1e9 };
+  return { runs, failure, warning, seconds: secondsSoFar() };
+}
+
+/** Copies the scenario, so that a campaign pays for its own profiling runs. */
+function unprofiled(subject: Subject): Subject {
+  return { ...subject, scenario: { ...subject.scenario } };
 }
 
 /** A shortened campaign starts at the same seed as the default one. */
-function firstSeedOf(index: number, { runs }: CampaignOptions): number {
+export function firstSeedOf(index: number, { runs }: CampaignLimits): number {
   return 1 + index * Math.max(FUZZ_RUNS, runs);
 }
 
 export function runCampaigns(subject: Subject, options: SeriesOptions): Campaign[] {
   const campaigns: Campaign[] = [];
   while (campaigns.length < options.campaigns && !(options.endsAtFirstReport && campaigns.some(isReported)))
-    campaigns.push(runCampaign(subject, firstSeedOf(campaigns.length, options), options));
+    campaigns.push(runCampaign(unprofiled(subject), firstSeedOf(campaigns.length, options), options));
   return campaigns;
 }
 
@@ -88,7 +97,7 @@ export function runOnUsedSeeds(
   while (campaigns.length < options.campaigns && !campaigns.some(hasFailed)) {
     const index = campaigns.length;
     const runs = Math.max(...campaignsByBug.map((ofBug) => ofBug[index]?.runs ?? 0));
-    campaigns.push(runCampaign(corrected, firstSeedOf(index, options), { ...options, runs }));
+    campaigns.push(runCampaign(unprofiled(corrected), firstSeedOf(index, options), { ...options, runs }));
   }
   return campaigns;
 }

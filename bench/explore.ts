@@ -8,7 +8,7 @@ import type { SearchOptions, SearchResult } from '../analysis/search/explore/sea
 import { search } from '../analysis/search/explore/search/search.js';
 import { processCpuNs } from './timing/cpu-clock.js';
 import { hasSpin, runSpin, type SpinModel } from './explore/spin.js';
-import { EXPLORE_GOALS } from './peers/goals.js';
+import { EXPLORE_GOALS } from './goals.js';
 import { table, verdict, whole } from './terminal/report.js';
 
 type Row = readonly string[];

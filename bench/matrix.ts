@@ -3,7 +3,7 @@
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { exitWithUsage, print, progress, settingsOrUsage } from './terminal/command-line.js';
-import { ROOT } from './contestants.js';
+import { ROOT } from './root.js';
 import { judge, runCells, type Cell } from './matrix/cells.js';
 import { DEFECTS } from './matrix/defects.js';
 import { WAYS } from './matrix/ways.js';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chromium, type Browser, type CDPSession, type Page } from 'playwright-core';
 import { CHROMIUM_FLAGS, CHROMIUM_PATH } from '../tests/browser/chromium-flags.js';
-import { ROOT } from './contestants.js';
+import { ROOT } from './root.js';
 import { table } from './terminal/report.js';
 
 /** Measures the time that the visualizer needs to open a long run, and to draw each frame, in both of its views. */

@@ -13,7 +13,7 @@ import { DATABASE } from '../programs/web/services/postgres/real/catalog.js';
 import { acquireCluster, emptySnapshot, releaseCluster } from '../programs/web/services/postgres/real/cluster-pool.js';
 import { RunningCluster } from '../programs/web/services/postgres/real/running-cluster.js';
 import { totalCpuMs } from './timing/cpu-clock.js';
-import { POSTGRES_GOALS } from './peers/goals.js';
+import { POSTGRES_GOALS } from './goals.js';
 import { table, verdict, whole } from './terminal/report.js';
 
 type Row = [subject: string, measured: string, goal: string];

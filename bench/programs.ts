@@ -5,7 +5,7 @@ import { ms, Simulation, type RunResult, type SimulationInput } from '../engine/
 import { raft } from '../protocols/raft/protocol.js';
 import { definePrograms, inMacrotask } from '../host/api/runtime.js';
 import { cpuClock } from './timing/cpu-clock.js';
-import { PROGRAM_GOALS } from './peers/goals.js';
+import { PROGRAM_GOALS } from './goals.js';
 import { HUNDRED_PER_SECOND } from './suites/raft-suite.js';
 import { table, verdict, whole } from './terminal/report.js';
 import { timeTask } from './timing/time-task.js';

@@ -6,7 +6,7 @@ import { measureScenario } from '../host/tasks/study/measure-scenario.js';
 import { dataCentre, linearizableStore, mixedWorkload } from '../scenarios/shared/key-value-workload.js';
 import { exitWithUsage, print } from './terminal/command-line.js';
 import { processCpuNs } from './timing/cpu-clock.js';
-import { REPLAY_GOALS } from './peers/goals.js';
+import { REPLAY_GOALS } from './goals.js';
 
 const NODES = 5;
 const DAY_SECONDS = 86_400;

@@ -6,7 +6,7 @@ import { readRepro } from '../analysis/diagnosis/index.js';
 import { entryCount } from '../analysis/diagnosis/shrink/plan-entries.js';
 import { overrideCount } from '../analysis/diagnosis/shrink/search.js';
 import { mean, median } from '../harness/statistics.js';
-import { ROOT } from './contestants.js';
+import { ROOT } from './root.js';
 import { CAMPAIGN_FLAGS, campaignOptionsOf } from './first-drafts/campaign-options.js';
 import { runCampaigns, subjectsOfDraft } from './first-drafts/campaign.js';
 import { scenarioFileOf } from './first-drafts/drafts.js';

@@ -5,7 +5,7 @@ import { FormatError, writeEtcdLog, writeJepsen, writeJsonl, writePorcupineKv } 
 import type { HistoryEvent } from '../engine/history.js';
 import { print, progress, settingsOrUsage } from './terminal/command-line.js';
 import { conformance, conformanceTable, conforms } from './checkers/conformance.js';
-import { ROOT } from './contestants.js';
+import { ROOT } from './root.js';
 import { cpuClock } from './timing/cpu-clock.js';
 import { besideHardKeys, objectHistory, withLateFault } from './histories/object-history.js';
 import { spreadText, table } from './terminal/report.js';

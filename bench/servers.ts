@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { FuzzReport } from '../analysis/report/json/campaign-reports.js';
-import { ROOT } from './contestants.js';
+import { ROOT } from './root.js';
 import { table, verdict, whole } from './terminal/report.js';
 import { timedCommand } from './timing/timed-command.js';
 

@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { median } from '../harness/statistics.js';
 import { exitWithUsage, print, settingsOrUsage } from './terminal/command-line.js';
-import { ROOT } from './contestants.js';
+import { ROOT } from './root.js';
 import { correctedTemplate } from './explanations/library-edits.js';
 import { table, verdict } from './terminal/report.js';
 import { timedCommand, timedNode } from './timing/timed-command.js';

@@ -7,8 +7,8 @@ import { US_PER_MS } from '../engine/time.js';
 import { runScenario, withSettings, type Scenario } from '../harness/index.js';
 import { loadScenario, maelstromScenario, type MaelstromOptions } from '../host/index.js';
 import { inMacrotask } from '../programs/index.js';
-import { ROOT } from './contestants.js';
-import { WASM_GOALS } from './peers/goals.js';
+import { ROOT } from './root.js';
+import { WASM_GOALS } from './goals.js';
 import { table, verdict, whole } from './terminal/report.js';
 import { timedCommand } from './timing/timed-command.js';
 

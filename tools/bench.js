@@ -14,7 +14,7 @@ import { fileURLToPath } from 'node:url';
 /** @type {Record<string, Benchmark>} */
 const BENCHMARKS = {
   suites: { measures: 'the engine, the protocols and the checkers, with tinybench', file: 'run' },
-  peers: { measures: 'the time per event, beside other simulators', file: 'run-peers' },
+  peers: { measures: "whole campaigns, beside Go's synctest and fake timers", file: 'run-peers' },
   checkers: { measures: 'the checkers, beside another one or on histories with known verdicts', file: 'run-checkers' },
   explore: { measures: 'exploration, beside SPIN' },
   strategies: { measures: 'the time that each search strategy needs to find each bug' },

@@ -54,9 +54,9 @@ function packageEntries() {
 }
 
 function benchEntries() {
-  // The first drafts are loaded as users' files are.
+  // The first drafts and the scenarios of `peers` are loaded as users' files are.
   const sources = filesIn('bench').filter(
-    (file) => file.endsWith('.ts') && !/node_modules|first-drafts[\\/]/.test(file),
+    (file) => file.endsWith('.ts') && !/node_modules|(first-drafts|peers[\\/]splitbrain)[\\/]/.test(file),
   );
   return samePaths(sources.map((file) => `bench/${file}`));
 }
@@ -140,7 +140,7 @@ const bundler = await rolldown({
   treeshake: { moduleSideEffects: false },
   plugins: [styleSheets],
   external:
-    /^(@cfworker|@resvg|bullmq|commander|fast-check|fengari|immer|ioredis|jiti|playwright-core|seedrandom|simjs|sucrase|tinybench|vitest|xz-decompress)\b/,
+    /^(@cfworker|@resvg|@sinonjs|bullmq|commander|fast-check|fengari|immer|ioredis|jiti|playwright-core|seedrandom|sucrase|tinybench|vitest|xz-decompress)\b/,
   resolve,
   logLevel: 'warn',
   // Automatic merging would make commands load modules that they do not need.

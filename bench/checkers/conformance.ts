@@ -9,7 +9,7 @@ import {
   readHistory,
   type Verdict,
 } from '../../checkers/index.js';
-import { ROOT } from '../contestants.js';
+import { ROOT } from '../root.js';
 import type { CpuClock } from '../timing/cpu-clock.js';
 import { table } from '../terminal/report.js';
 import { spread, type Spread } from '../timing/statistics.js';

@@ -1,152 +1,102 @@
-import { spawn } from 'node:child_process';
-import type { Contestant, ContestantName, Readiness } from '../contestants.js';
-import { GOALS, PEERS, type Mode, type Peer } from './goals.js';
-import type { Measurement } from '../timing/measure.js';
-import { spread, type Spread } from '../timing/statistics.js';
-import type { EventPattern, WorkloadName } from './workloads.js';
+import type { Campaign, Row } from './rows.js';
 
-export interface ComparisonOptions {
-  /** In each round, every contestant runs every workload once, in a fresh process. */
-  readonly rounds: number;
-  /** The number of events in one simulation. */
-  readonly events: number;
-  readonly warmMs: number;
-  readonly measureMs: number;
-  readonly workloads: readonly EventPattern[];
-  progress(line: string): void;
+/** The result of one process. */
+export interface Sample {
+  /** The CPU time of all threads. */
+  readonly seconds: number;
+  /** The total of delivered messages over all seeds. */
+  readonly delivered: number;
 }
 
-export interface Runnable {
-  readonly contestant: Contestant;
-  readonly readiness: Readiness & { ready: true };
+/** A tool in the comparison. */
+export interface Contestant {
+  readonly name: string;
+  /** Runs a campaign in a new process. */
+  run(campaign: Campaign): Promise<Sample>;
 }
 
-export interface Ratio {
-  readonly mode: Mode;
-  readonly peer: Peer;
-  readonly workload: WorkloadName;
-  /** Our speed as a multiple of the peer's, computed per round. */
-  readonly speed: Spread;
-  /** The minimum acceptable ratio, or null if there is no goal. */
-  readonly goal: number | null;
-  readonly met: boolean | null;
+/** The measurements of one contestant in one row. */
+export interface Cell {
+  readonly contestant: string;
+  /** The CPU seconds of each round. */
+  readonly seconds: readonly number[];
+  readonly messagesPerSeed: number;
 }
 
-export interface Row {
-  readonly contestant: ContestantName;
-  readonly workload: WorkloadName;
-  readonly nsPerEvent: Spread;
-  readonly processNsPerEvent: Spread;
-  /** One measurement per round. */
-  readonly measurements: readonly Measurement[];
+export interface RowResult {
+  readonly title: string;
+  readonly cells: readonly Cell[];
+}
+
+/** The fraction by which the contestants' means of delivered messages may differ. */
+const TOLERANCE = 0.02;
+/** The tools draw different random numbers, and one seed of the register has a standard deviation of about 4%. */
+const ONE_SEED_TOLERANCE = 0.25;
+/** The clock of child processes has steps of 10 ms, so a shorter command is repeated. */
+const MEASURED_SECONDS_MIN = 0.5;
+
+/**
+ * Measures the rows. In each round the contestants take turns at each campaign, and another contestant goes first.
+ * @throws Error if the contestants deliver different numbers of messages.
+ */
+export async function compare(
+  contestants: readonly Contestant[],
+  rows: readonly Row[],
+  rounds: number,
+  progress: (line: string) => void,
+): Promise<RowResult[]> {
+  const campaigns = new Set(rows.flatMap(({ campaign, less }) => (less === undefined ? [campaign] : [less, campaign])));
+  const samples: (Sample & { contestant: Contestant; campaign: Campaign })[] = [];
+  for (let round = 0; round < rounds; round++) {
+    const first = round % contestants.length;
+    for (const campaign of campaigns) {
+      const delivered = new Map<string, number>();
+      for (const contestant of [...contestants.slice(first), ...contestants.slice(0, first)]) {
+        const sample = await meanSample(contestant, campaign);
+        samples.push({ ...sample, contestant, campaign });
+        delivered.set(contestant.name, sample.delivered);
+        progress(`round ${round + 1}, ${campaignText(campaign)}, ${contestant.name}: ${sample.seconds.toFixed(3)} s`);
+      }
+      assertSameWork(campaign, delivered);
+    }
+  }
+
+  function cellOf(contestant: Contestant, { campaign, less }: Row): Cell {
+    const own = samples.filter((sample) => sample.contestant === contestant);
+    const measured = own.filter((sample) => sample.campaign === campaign);
+    const subtracted = own.filter((sample) => sample.campaign === less);
+    return {
+      contestant: contestant.name,
+      seconds: measured.map(({ seconds }, round) => seconds - (subtracted[round]?.seconds ?? 0)),
+      messagesPerSeed: measured[0]!.delivered / campaign.seeds,
+    };
+  }
+  return rows.map((row) => ({ title: row.title, cells: contestants.map((contestant) => cellOf(contestant, row)) }));
+}
+
+async function meanSample(contestant: Contestant, campaign: Campaign): Promise<Sample> {
+  let seconds = 0;
+  for (let runs = 1; ; runs++) {
+    const sample = await contestant.run(campaign);
+    seconds += sample.seconds;
+    if (seconds >= MEASURED_SECONDS_MIN) return { ...sample, seconds: seconds / runs };
+  }
+}
+
+function campaignText({ workload, seeds }: Campaign): string {
+  return `${seeds} ${seeds === 1 ? 'seed' : 'seeds'} of ${workload}`;
 }
 
 /**
- * Runs all rounds.
- * @throws Error if a contestant's event count or checksum does not match the workload.
+ * Ensures that no contestant can win by doing less work.
+ * @param delivered the total of delivered messages, by the name of the contestant
  */
-export async function compare(runnables: readonly Runnable[], options: ComparisonOptions): Promise<Row[]> {
-  const measured = new Map<string, Measurement[]>();
-  for (let round = 1; round <= options.rounds; round++) {
-    for (const workload of options.workloads) {
-      for (const runnable of runnables) {
-        const measurement = await runOnce(runnable, workload, options);
-        const key = `${runnable.contestant.name} ${workload.name}`;
-        measured.set(key, [...(measured.get(key) ?? []), measurement]);
-        options.progress(`round ${round}/${options.rounds}  ${key}  ${measurement.nsPerEvent.toFixed(1)} ns per event`);
-      }
-    }
-  }
-  return runnables.flatMap(({ contestant }) =>
-    options.workloads.map((workload) =>
-      rowOf(contestant, workload, measured.get(`${contestant.name} ${workload.name}`) ?? []),
-    ),
-  );
-}
-
-function rowOf(contestant: Contestant, workload: EventPattern, measurements: readonly Measurement[]): Row {
-  return {
-    contestant: contestant.name,
-    workload: workload.name,
-    nsPerEvent: spread(measurements.map((each) => each.nsPerEvent)),
-    processNsPerEvent: spread(measurements.map((each) => each.processNsPerEvent)),
-    measurements,
-  };
-}
-
-async function runOnce(runnable: Runnable, workload: EventPattern, options: ComparisonOptions): Promise<Measurement> {
-  const events = Math.round(options.events * runnable.contestant.share);
-  const [command = '', ...args] = runnable.readiness.command;
-  const stdout = await output(command, [
-    ...args,
-    workload.name,
-    String(events),
-    String(options.warmMs),
-    String(options.measureMs),
-  ]);
-  const measurement = JSON.parse(stdout) as Measurement;
-  assertSameWork(runnable.contestant.name, measurement, workload, workload.roundsFor(events));
-  return measurement;
-}
-
-/** Verifies the event count and checksum, so that a contestant cannot win by doing less work. */
-export function assertSameWork(name: string, measurement: Measurement, workload: EventPattern, rounds: number): void {
-  const expected = { events: workload.eventsOf(rounds), checksum: workload.checksumOf(rounds) };
-  if (measurement.events === expected.events && measurement.checksum === expected.checksum) return;
+export function assertSameWork(campaign: Campaign, delivered: ReadonlyMap<string, number>): void {
+  const tolerance = campaign.seeds === 1 ? ONE_SEED_TOLERANCE : TOLERANCE;
+  if (Math.max(...delivered.values()) / Math.min(...delivered.values()) <= 1 + tolerance) return;
+  const means = [...delivered].map(([name, total]) => `${name} ${Math.round(total / campaign.seeds)}`);
   throw new Error(
-    `${name} did different work in ${workload.name}: ${measurement.events} events with checksum ${measurement.checksum}, ` +
-      `expected ${expected.events} with ${expected.checksum}`,
+    `the tools did different work in ${campaignText(campaign)}. ` +
+      `Expected the same messages per seed within ${tolerance * 100}%, got ${means.join(', ')}`,
   );
-}
-
-/**
- * Tells glibc to keep freed memory for the next simulation. By default it returns pages to the kernel, and on a small
- * virtual machine a page fault costs 10 µs, which would dominate the measurement.
- */
-const KEEPS_PAGES = {
-  MALLOC_TRIM_THRESHOLD_: String(2 ** 33),
-  MALLOC_TOP_PAD_: String(2 ** 26),
-  MALLOC_MMAP_THRESHOLD_: String(2 ** 25),
-};
-
-function output(command: string, args: readonly string[]): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(command, args, {
-      stdio: ['ignore', 'pipe', 'inherit'],
-      env: { ...process.env, ...KEEPS_PAGES },
-    });
-    let text = '';
-    child.stdout.setEncoding('utf8').on('data', (chunk: string) => (text += chunk));
-    child.on('error', reject);
-    child.on('close', (status, signal) => {
-      if (status === 0) resolve(text);
-      else reject(new Error(`${[command, ...args].join(' ')} ended with ${signal ?? `status ${status}`}`));
-    });
-  });
-}
-
-/** Computes ratios within each round, where machine load is similar, and then summarizes them. */
-export function ratiosOf(rows: readonly Row[]): Ratio[] {
-  const ratios: Ratio[] = [];
-  for (const mode of ['bare', 'all-in'] as const) {
-    for (const peer of PEERS) {
-      for (const ours of rows.filter((row) => row.contestant === `ours-${mode}`)) {
-        const theirs = rows.find((row) => row.contestant === peer && row.workload === ours.workload);
-        if (theirs === undefined) continue;
-        const speed = spread(
-          ours.measurements.map((mine, round) => (theirs.measurements[round]?.nsPerEvent ?? NaN) / mine.nsPerEvent),
-        );
-        const goal = GOALS[peer]?.[mode][ours.workload] ?? null;
-        ratios.push({
-          mode,
-          peer,
-          workload: ours.workload,
-          speed,
-          goal,
-          met: goal === null ? null : speed.median >= goal,
-        });
-      }
-    }
-  }
-  return ratios;
 }

@@ -1,19 +1,19 @@
 import type { BenchSuite, BenchTask } from './suites.js';
-import { runWorkload } from '../ours/run-workload.js';
-import { WORKLOADS } from '../peers/workloads.js';
+import { EVENT_PATTERNS } from './engine/event-patterns.js';
+import { runPattern } from './engine/run-pattern.js';
 
 const EVENTS = 200_000;
 
-/** The workloads of the peer comparison, run on splitbrain only. */
+/** The cost of an event, without and with a trace and a digest of the messages' contents. */
 export const engineSuite: BenchSuite = {
   name: 'engine',
-  says: 'the workloads of the peer comparison, in direct mode',
+  says: 'ping-pong and heartbeats, in direct mode',
   tasks: () =>
     (['bare', 'all-in'] as const).flatMap((mode) =>
-      WORKLOADS.map((workload): BenchTask => ({
-        name: `${workload.name}, ${mode}`,
+      EVENT_PATTERNS.map((pattern): BenchTask => ({
+        name: `${pattern.name}, ${mode}`,
         unit: 'event',
-        run: () => runWorkload(workload, workload.roundsFor(EVENTS), mode).events,
+        run: () => runPattern(pattern, pattern.roundsFor(EVENTS), mode).events,
       })),
     ),
 };

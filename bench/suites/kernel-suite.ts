@@ -2,7 +2,7 @@ import { Choices } from '../../engine/random/choices.js';
 import { Digest } from '../../engine/content/digest.js';
 import { EventQueue } from '../../engine/events/queue.js';
 import type { BenchSuite } from './suites.js';
-import { LATENCY_US_MAX, LATENCY_US_MIN } from '../peers/workloads.js';
+import { LATENCY_US_MAX, LATENCY_US_MIN } from './engine/event-patterns.js';
 
 const TIMES = 1_000_000;
 

@@ -10,7 +10,7 @@ import { US_PER_SECOND } from '../../engine/time.js';
 import { protocols, simulationConfig, type Scenario } from '../../harness/index.js';
 import { catalogue } from '../../scenarios/index.js';
 import type { BenchSuite, BenchTask } from './suites.js';
-import { absorb, LATENCY_US_MAX, LATENCY_US_MIN } from '../peers/workloads.js';
+import { absorb, LATENCY_US_MAX, LATENCY_US_MIN } from './engine/event-patterns.js';
 
 const EVENTS_MIN = 20_000;
 /** Every catalogue scenario has its expected outcome with this seed. */

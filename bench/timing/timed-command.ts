@@ -18,8 +18,19 @@ export function timedCommand(checkout: string, cwd: string, words: readonly stri
 
 /** Status 1 is accepted, because it means that the command has found a violation. */
 export function timedNode(cwd: string, args: readonly string[]): TimedCommand {
+  return timedProgram(process.execPath, cwd, args, [0, 1]);
+}
+
+/** @throws Error if the program's exit status is not one of `statuses`. */
+export function timedProgram(
+  file: string,
+  cwd: string,
+  args: readonly string[],
+  statuses: readonly (number | null)[] = [0],
+): TimedCommand {
   const before = childrenCpuMs();
-  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8', env });
-  if (status !== 0 && status !== 1) throw new Error(`node ${args.join(' ')} exited with status ${status}: ${stderr}`);
+  const { status, stdout, stderr } = spawnSync(file, args, { cwd, encoding: 'utf8', env });
+  if (!statuses.includes(status))
+    throw new Error(`${file} ${args.join(' ')} exited with status ${status}: ${stderr || stdout}`);
   return { seconds: (childrenCpuMs() - before) / 1000, stdout };
 }

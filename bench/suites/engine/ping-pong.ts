@@ -1,5 +1,5 @@
-import { defineProtocol } from '../../engine/index.js';
-import { absorb } from '../peers/workloads.js';
+import { defineProtocol } from '../../../engine/index.js';
+import { absorb } from './event-patterns.js';
 
 export interface PingPong {
   /** The total number of messages to deliver. */

@@ -1,5 +1,5 @@
-import { defineProtocol } from '../../engine/index.js';
-import { absorb, BEAT_US } from '../peers/workloads.js';
+import { defineProtocol } from '../../../engine/index.js';
+import { absorb, BEAT_US } from './event-patterns.js';
 
 export interface Heartbeat {
   /** The number of heartbeats that each node sends. */
@@ -29,7 +29,7 @@ export const heartbeat = defineProtocol<Heartbeat>({
     beat(node) {
       const { volatile } = node;
       const counter = ++volatile.beat;
-      // Allocate one message per receiver, as the peers do. A broadcast could share one object.
+      // Allocate one message per receiver. A broadcast could share one object.
       for (const peer of node.peers) node.send(peer, { type: 'Beat', from: volatile.index, counter });
       if (counter < node.options.rounds) node.setTimer('beat', BEAT_US);
     },

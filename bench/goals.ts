@@ -1,23 +1,3 @@
-import type { WorkloadName } from './workloads.js';
-
-export type Mode = 'bare' | 'all-in';
-export const PEERS = ['cpp', 'ns-3', 'simjs', 'simpy', 'least'] as const;
-export type Peer = (typeof PEERS)[number];
-
-type GoalRow = Readonly<Record<WorkloadName, number>>;
-
-function row(pingPong: number, heartbeat5: number, heartbeat100: number): GoalRow {
-  return { 'ping-pong': pingPong, 'heartbeat-5': heartbeat5, 'heartbeat-100': heartbeat100 };
-}
-
-/**
- * Our minimum speed as a multiple of the peer's, set so that a slowdown of a third misses the goal. Only the minimal
- * loop has goals, because it uses the same JIT compiler and allocator. Ratios against other peers are informational.
- */
-export const GOALS: Readonly<Partial<Record<Peer, Readonly<Record<Mode, GoalRow>>>>> = {
-  least: { bare: row(0.3, 0.3, 0.5), 'all-in': row(0.15, 0.2, 0.25) },
-};
-
 export const PROGRAM_GOALS = {
   /** The goal is a third of the built-in Raft's event rate if that is lower. */
   stepsPerSecond: 100_000,

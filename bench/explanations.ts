@@ -100,6 +100,14 @@ function printSummary(group: string, all: readonly Row[]): void {
   printRow(group, own.length, failed.length, withStep, withSuspect, ...verdictsOf(firsts));
 }
 
+function printSizes(group: string, all: readonly Row[]): void {
+  const sizes = all.flatMap((row) => (row.group === group && row.sizes !== undefined ? row.sizes : []));
+  for (const name of ['steps', 'operations', 'faults'] as const) {
+    const counts = sizes.map((size) => size[name]).sort((a, b) => a - b);
+    printRow(group, name, ...[0.5, 0.9, 1].map((rank) => counts[Math.ceil(rank * counts.length) - 1] ?? 0));
+  }
+}
+
 /** A report counts once for each kind, with its first suspect of that kind. */
 function printKinds(group: string, all: readonly Row[]): void {
   const firsts = all
@@ -121,12 +129,18 @@ for (const target of options.targets) {
     if (isSelected) rows.push(await measure(planted));
   }
 }
-const refuted = rows.flatMap(({ name, falseClaims = [] }) => falseClaims.map((claim) => `${name}: false: ${claim}`));
+const refuted = rows.flatMap(({ name, falseClaims = [], holes = [] }) => [
+  ...falseClaims.map((claim) => `${name}: false: ${claim}`),
+  ...holes.map((hole) => `${name}: missing: ${hole}`),
+]);
 if (refuted.length > 0) process.exitCode = 1;
 if (options.json) print(JSON.stringify(rows));
 else {
   printHeader('Group', 'Bugs', 'Failures', 'Step in the report', 'With a suspect', 'First is right', 'In the handler');
   for (const group of options.groups) printSummary(group, rows);
+  print('');
+  printHeader('Group', 'Count', 'Median', '90th percentile', 'Maximum');
+  for (const group of options.groups) printSizes(group, rows);
   print('');
   printHeader('Group', 'Kind of suspect', 'Reports', 'Right', 'In the handler');
   for (const group of options.groups) printKinds(group, rows);

@@ -6,6 +6,7 @@ import type { Plain } from '../../engine/index.js';
 import { changesBetween } from '../../engine/trace/changes.js';
 import type { Scenario } from '../../harness/index.js';
 import { falseClaimsIn } from './claims.js';
+import { holesIn } from './holes.js';
 import { stalledFieldOf } from './stall-causes.js';
 import { kindOf, namesIn } from './suspect-kinds.js';
 import { triggerOf } from './trace-reader.js';
@@ -21,6 +22,9 @@ export interface ScoredSuspect {
 
 export interface Score {
   readonly hasStep: boolean;
+  /** The number of key steps, and the sizes of the run that they tell. */
+  readonly sizes: Readonly<Record<'steps' | 'operations' | 'faults', number>>;
+  readonly holes: readonly string[];
   readonly suspects: readonly ScoredSuspect[];
   readonly falseClaims: readonly string[];
 }
@@ -48,6 +52,12 @@ export function scoreOf(scenario: Scenario, repro: Repro, faulty: number): Score
   };
   return {
     hasStep: shown.includes(faulty) || shown.includes(triggerOf(faulty, trace).id),
+    sizes: {
+      steps: report.keySteps.length,
+      operations: [...trace.events(['invoke'])].length,
+      faults: [...trace.events(['fault'])].filter(({ name }) => name === 'begin').length,
+    },
+    holes: holesIn(report.keySteps, { scenario, repro }),
     suspects: report.suspects.map(scored),
     falseClaims: falseClaimsIn(report, { scenario, repro }),
   };

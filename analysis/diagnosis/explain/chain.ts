@@ -22,7 +22,7 @@ export interface CausalChain {
   /** For a stall: what repeats, what blocks, and since when. */
   readonly steadyState?: SteadyState;
   /**
-   * Up to twelve steps and missing messages that matter most, in time order. They are found by tracing the values that
+   * Up to 30 steps and missing messages that matter most, in time order. They are found by tracing the values that
    * reveal the violation back to the steps that wrote them.
    */
   readonly keySteps?: readonly ChainLink[];

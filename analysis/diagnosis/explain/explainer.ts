@@ -14,7 +14,7 @@ import { outdatedMessages } from './facts/outdated-message.js';
 import { hangs, interruptedWrites, preemptions, races, stuckGoroutines } from './facts/program-rules.js';
 import { occasionOf, suspectAt, type FactFinder, type ProvenFact } from './facts/proven-fact.js';
 import { repeatedMessages } from './facts/repeated-message.js';
-import { steadyFacts, steadyPeriodOf } from './facts/steady-state.js';
+import { repeatedSteps, steadyFacts, steadyPeriodOf } from './facts/steady-state.js';
 import { unconfirmedReplies } from './facts/unconfirmed-reply.js';
 import { unreadFields } from './facts/unread-field.js';
 import type { ChainLink } from './narrator.js';
@@ -22,7 +22,7 @@ import type { Recording, RunRecord } from './record/run-record.js';
 import type { SteadyState } from './stall/steady-fact.js';
 import type { SteadyPeriod } from './stall/steady-period.js';
 import { tellKeySteps } from './story/key-steps.js';
-import { SUSPECTS_MAX, withoutGuesses, type Suspect } from './suspect.js';
+import { SUSPECTS_MAX, type Suspect } from './suspect.js';
 
 export interface KeyFindings {
   readonly steadyState?: SteadyState;
@@ -78,17 +78,16 @@ export function explainRecording({ record, summary }: Recording): KeyFindings {
       witnesses.some(({ stage }) => stage),
   );
   const witnesses = told.flatMap((fact) => fact.witnesses);
-  const tell = (isBackground?: (event: number) => boolean): ChainLink[] =>
-    tellKeySteps(record, witnesses, withoutGuesses(suspects).length > 0, isBackground);
   const steady = facts.flatMap((fact) => fact.steady ?? []);
   // A system that has finished its work has no timers either, so that alone explains only an outage.
   const isTelling = steady.some(({ aspect }) => aspect !== 'no timer' || lacksService(record));
-  if (period === undefined || !isTelling) return { keySteps: summary ?? tell(), suspects };
+  if (period === undefined || !isTelling) return { keySteps: summary ?? tellKeySteps(record, witnesses), suspects };
   const steadyState = { from: period.from, to: period.to, facts: steady };
-  // A property may be about the very steps that repeat, so only an outage leaves them out.
-  if (!lacksService(record)) return { steadyState, keySteps: tell(), suspects };
+  witnesses.push(...steady.flatMap((fact) => repeatedSteps(fact, period)));
+  // A property may be about any of the steps that repeat, so only an outage leaves out the healthy ones.
+  if (!lacksService(record)) return { steadyState, keySteps: tellKeySteps(record, witnesses), suspects };
   const blockedAt = steady.find(({ aspect }) => aspect === 'since')?.time ?? period.onset;
-  const keySteps = tell((event) => period.isBackground(event, blockedAt));
+  const keySteps = tellKeySteps(record, witnesses, (event) => period.isBackground(event, blockedAt));
   return { steadyState, keySteps, suspects };
 }
 

@@ -18,7 +18,7 @@ export interface Explanation {
   readonly notes?: readonly string[];
   /** For a stall: what repeats, what blocks, and since when. */
   readonly steadyState?: SteadyState;
-  /** Up to twelve steps and missing messages that matter most, in time order. Empty if the run could not be traced. */
+  /** Up to 30 steps and missing messages that matter most, in time order. Empty if the run could not be traced. */
   readonly keySteps?: readonly ChainLink[];
   /** Up to three lines of code that may contain the mistake. Those with a fact come before the guesses. */
   readonly suspects?: readonly Suspect[];

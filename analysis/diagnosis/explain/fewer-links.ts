@@ -16,10 +16,44 @@ export function mergeParallel(links: readonly ChainLink[]): ChainLink[] {
   return together;
 }
 
+/**
+ * Folds the equal steps of one round into a line, and so too the repetitions of a step. The line is at the last of them,
+ * so an earlier step is folded only if no fault and no line about its node comes in between.
+ */
+export function folded(links: readonly ChainLink[], trace: TraceLog): ChainLink[] {
+  const lines: { readonly link: ChainLink; readonly repeats: readonly number[] }[] = [];
+  for (const link of links) {
+    const index = lines.findLastIndex((line) => line.link.says === link.says || joined(line.link, link) !== null);
+    const earlier = lines[index];
+    if (earlier === undefined || !lines.slice(index + 1).every((line) => isIndependent(line.link, earlier.link))) {
+      lines.push({ link, repeats: [] });
+      continue;
+    }
+    const isRepetition = earlier.link.says === link.says && link.events === undefined && link.at.length > 0;
+    const round = earlier.repeats.length === 0 ? joined(earlier.link, link) : null;
+    if (isRepetition || round !== null) lines.splice(index, 1);
+    lines.push({ link: round ?? link, repeats: isRepetition ? [...earlier.repeats, earlier.link.event] : [] });
+  }
+  return lines.map(({ link, repeats }) => withCount(link, [...repeats, link.event], trace));
+}
+
+function isIndependent({ at, message }: ChainLink, earlier: ChainLink): boolean {
+  return at.length > 0 && [...at, ...(message?.from ?? [])].every((node) => !earlier.at.includes(node));
+}
+
+/** Makes a link stand for several equal events, as in `(×9 since 0.120 s)`. */
+export function withCount(link: ChainLink, events: readonly number[], trace: TraceLog): ChainLink {
+  if (events.length < 2) return link;
+  const count = countOf(events, trace);
+  const note = count < 2 ? '' : ` (×${count} since ${formatSeconds(trace.event(events[0]!).time)})`;
+  if (link.did !== '' || link.message === undefined) return linkOf({ ...link, did: link.did + note, events });
+  return linkOf({ ...link, message: { ...link.message, says: link.message.says + note }, events });
+}
+
 function joined(a: ChainLink, b: ChainLink): ChainLink | null {
   if (a.message === undefined || b.message === undefined || a.message.says !== b.message.says) return null;
   const [sameFrom, sameAt] = [String(a.message.from) === String(b.message.from), String(a.at) === String(b.at)];
-  const events = [...(a.events ?? [a.event]), b.event];
+  const events = [a, b].flatMap((link) => link.events ?? link.event);
   if (sameFrom === sameAt) return null;
   if (sameFrom && a.did === b.did) return linkOf({ ...b, events, at: [...new Set([...a.at, ...b.at])] });
   if (sameFrom || a.did !== '') return null;

@@ -19,10 +19,13 @@ import { withoutGuesses } from '../../diagnosis/explain/suspect.js';
 import { intervalOf, type FailingShare } from '../../diagnosis/explain/turning-point.js';
 import { shellWord } from '../shell-words.js';
 import type { Terminal } from './terminal.js';
-import { linesOf, paragraph, prose, proseWidth, widthOf } from './layout.js';
+import { counted, linesOf, paragraph, prose, proseWidth, widthOf } from './layout.js';
 
 const PARTS_MAX = 8;
 const LINKS_MAX = 12;
+/** The text of a causal chain has only its end. The JSON report has all of it. */
+const CHAIN_LINKS_MAX = 200;
+const SENTENCE_LENGTH_MAX = 800;
 const TEXT_INDENT = 12;
 const PATH_LENGTH_MAX = 60;
 const BARS = '▁▂▃▄▅▆▇█';
@@ -85,9 +88,15 @@ export function furtherLines(explanation: Explanation, terminal: Terminal, isFul
     'faults sufficient to cause the failure, before shrinking': sufficient ? setLines(sufficient, terminal) : [],
     'needed to reproduce': neededLines(needed, terminal),
     'turning point': turning ? turningLines(turning, turned, terminal) : [],
-    'causal chain': isFull ? locatedLines(chain, terminal, true) : [],
+    'causal chain': isFull ? chainLines(chain, terminal) : [],
     'effect of the planted bug': mistake ? mistakeLines(mistake, terminal) : [],
   });
+}
+
+function chainLines(chain: readonly ChainLink[], terminal: Terminal): string[] {
+  const earlier = chain.length - CHAIN_LINKS_MAX;
+  const note = earlier > 0 ? [`    left out: ${counted(earlier, 'earlier event')}; --json has all`] : [];
+  return [...note, ...locatedLines(chain.slice(-CHAIN_LINKS_MAX), terminal, true)];
 }
 
 /** Names the searches that a limit or Ctrl-C has prevented or cut short. */
@@ -234,7 +243,11 @@ function neededLines(needed: Needed, terminal: Terminal): string[] {
 
 function setLines(sets: readonly SufficientSet[], terminal: Terminal): string[] {
   const [sentence, ...others] = sufficientText(sets);
-  return [sentence, ...others.map((set) => `– ${set}`)].flatMap((text) => paragraph(legible(text), 4, terminal));
+  const texts = [sentence, ...others.slice(0, PARTS_MAX).map((set) => `– ${set}`)];
+  return [
+    ...texts.flatMap((text) => paragraph(shorten(legible(text), SENTENCE_LENGTH_MAX), 4, terminal)),
+    ...(others.length > PARTS_MAX ? [`    and ${others.length - PARTS_MAX} more`] : []),
+  ];
 }
 
 function turningLines(

@@ -1,8 +1,5 @@
 import { expect, it } from 'vitest';
-import { recordSteps } from '../../../analysis/diagnosis/explain/data-flow/recorded-steps.js';
 import { sourceText } from '../../../analysis/diagnosis/explain/data-flow/source-position.js';
-import { StepHistory } from '../../../analysis/diagnosis/explain/data-flow/step-history.js';
-import { racingWrites } from '../../../analysis/diagnosis/explain/story/companions.js';
 import { chainOf, makeRepro } from '../../../analysis/diagnosis/index.js';
 import { defineProtocol } from '../../../engine/index.js';
 import { defineScenario, runScenario } from '../../../harness/index.js';
@@ -109,20 +106,14 @@ it('a statement in a helper of several handlers has the line of its caller, and 
     statement: { code: "node.send('store', message);" },
   });
   expect(sourceText(helped!)).toMatch(/companions\.test\.ts:\d+ → :\d+ → :\d+$/);
-  expect(others.map(({ caller }) => caller)).toEqual([undefined, undefined]);
+  expect(others.map(({ caller }) => caller)).toEqual([undefined, undefined, undefined]);
 });
 
-it('two replies come with both of their writes, if those change one field', () => {
-  const writesBehind = (second: Requests[number]): string[] => {
-    const { scenario, repro } = failureOf([['0ms', 'g1', 'move', { to: 'sold' }], second], [0, 1]);
-    const { run, steps } = recordSteps(scenario, repro, null, {});
-    const replies = steps.filter(({ title }) => title === 'onMessage.Done');
-    const writes = racingWrites(replies, new StepHistory(steps, run.result.trace!));
-    return writes.map(({ step }) => `${step.title} from ${step.event.peer}`);
-  };
-  expect(writesBehind(['1ms', 'g2', 'move', { to: 'gifted' }])).toEqual([
-    'onMessage.Move from g1',
-    'onMessage.Move from g2',
-  ]);
-  expect(writesBehind(['1ms', 'g2', 'book'])).toEqual([]);
+it('two replies come with both of their writes', async () => {
+  const requests: Requests = [
+    ['0ms', 'g1', 'move', { to: 'sold' }],
+    ['1ms', 'g2', 'move', { to: 'gifted' }],
+  ];
+  const steps = await keyStepsOf(requests, [0, 1]);
+  expect(steps.flatMap(({ says }) => /^(g\d) → store {2}Move/.exec(says)?.[1] ?? [])).toEqual(['g1', 'g2']);
 });

@@ -54,7 +54,7 @@ function erasures(requests: readonly (readonly [target: string, step: Step])[], 
   const run = runScenario(scenario, { seed: '1' });
   expect(run.verdict).toBe('violation');
   const { keySteps } = keyFindingsOf(scenario, makeRepro(run, {}), {});
-  return keySteps.map(({ says }) => says).filter((says) => says.includes('erases'));
+  return keySteps.filter(({ stage }) => stage === 'removal').map(({ says }) => says);
 }
 
 const APPEND = ['n1', ['append', 'x', 1]] as const satisfies readonly [string, Step];
@@ -62,13 +62,15 @@ const READ: Step = ['r', 'x', null];
 
 it('names the step that overwrites an acknowledged append', () => {
   expect(erasures([APPEND, ['n2', ['append', 'x', 2]], ['n1', READ]])).toEqual([
-    'n2 → n1  Copy (lists {x [2]}); n1: lists.x: [1] → [2], and erases T0’s append of 1 to x',
+    'n2 → n1  Copy (lists {x [2]}); n1: lists.x: [1] → [2]; removes the last copy of the append of 1 to x in memory',
   ]);
 });
 
 it('names the restart that loses the last copy', () => {
   const crash = { do: 'crash', target: 'n1', at: '1500ms', for: '10ms' } as const;
-  expect(erasures([APPEND, ['n1', READ]], [crash])).toEqual([expect.stringMatching(/^n1: restarts.*erases T0’s/)]);
+  expect(erasures([APPEND, ['n1', READ]], [crash])).toEqual([
+    expect.stringMatching(/^n1: restarts.*has lost .* append of 1 to x/),
+  ]);
 });
 
 it('names no step if the read has only asked a node that never had the append', () => {

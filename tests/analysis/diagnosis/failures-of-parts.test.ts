@@ -123,7 +123,10 @@ describe('explaining a composed system', () => {
     const parts = { edge: { protocol: proxy, uses: { next: 'db' } }, db: { protocol: store, check: register } };
     const { steps } = await explained(smallSystem({ ...crash, parts }));
     expect(steps).toContain('db-1: restarts; value: 1 → null');
-    expect(steps.at(-1)).toBe('edge-1 → db-1  read x; db-1: replies to edge-1 with null');
+    expect(steps.slice(-2)).toEqual([
+      'edge-1 → db-1  read x; db-1: replies to edge-1 with null',
+      'db-1 → edge-1  response to read x: null; edge-1: replies to c1 with null',
+    ]);
   });
 
   it('shows a lost reply, the timeout and the step that misreported it', async () => {

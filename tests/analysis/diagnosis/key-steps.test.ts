@@ -210,13 +210,13 @@ describe('the key steps of a bug without a switch', () => {
 });
 
 it.each([
-  ['raft-truncates-unconditionally', /truncated log/],
-  ['two-phase-commit-forgets-decision', /: restarts; /],
-])('finds the decisive step of %s in at most fourteen, without changing the run', async (name, decisive) => {
+  ['raft-truncates-unconditionally', 18, /truncated log/],
+  ['two-phase-commit-forgets-decision', 16, /: restarts; /],
+])('finds the decisive step of %s in at most %i, without changing the run', async (name, stepsMax, decisive) => {
   const repro = readRepro(readFileSync(new URL(`minima/${name}.yaml`, import.meta.url), 'utf8'), name);
   const scenario = scenarioNamed(repro.scenario) as Scenario;
   const { keySteps = [] } = await chainOf(scenario, repro);
-  expect(keySteps.length).toBeLessThanOrEqual(14);
+  expect(keySteps.length).toBeLessThanOrEqual(stepsMax);
   expect(stepMatching(keySteps, decisive)?.source?.file).toContain(`protocols/${scenario.protocol.name}/`);
   const { plan: _, ...rest } = repro;
   const { run } = recordSteps(scenarioOf(scenario, repro), rest, null, {});

@@ -44,7 +44,7 @@ it('shows the hint from which a value returns, and the purge of its tombstone', 
 it('shows the reply to the lost write among those of a batch', async () => {
   const { step, suspect } = await explained('wal-batch.json');
   expect(step('acknowledges x = 6, which is only in the memory of p').says).toContain(
-    "replies to c4's write x 6 with null; answers 1 more request",
+    "replies to c4's write x 6 with null; acknowledges x = 6",
   );
   expect(suspect!.code).toContain('node.reply(waiter.ref');
 });

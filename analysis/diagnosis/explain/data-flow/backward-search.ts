@@ -1,4 +1,5 @@
 import { append } from '../../../../base/maps.js';
+import { partitionPoint } from '../../../../checkers/partition-point.js';
 import { isTimestamp } from '../words.js';
 import type { Dependencies, Lead, MissedMessage } from './dependencies.js';
 import { behaviourFact, type Fact } from './fact.js';
@@ -7,10 +8,14 @@ import type { StepHistory } from './step-history.js';
 import { StepInterest } from './step-interest.js';
 import type { Symptoms } from './symptoms.js';
 
-/** A step with the facts that it contributed, most relevant first, or a message that did not arrive. */
-export type Finding =
-  | { readonly step: RecordedStep; readonly facts: readonly Fact[] }
-  | { readonly missed: MissedMessage };
+/** A step with the facts that it contributed, most relevant first. */
+export interface StepFinding {
+  readonly step: RecordedStep;
+  readonly facts: readonly Fact[];
+}
+
+/** A step, or a message that did not arrive. */
+export type Finding = StepFinding | { readonly missed: MissedMessage };
 
 const LEADS_MAX = 250;
 const WEIGHT_MIN = 0.02;
@@ -23,17 +28,17 @@ const REPETITION = 0.45;
  */
 export function searchBackwards(symptoms: Symptoms, dependencies: Dependencies, history: StepHistory): Lead[] {
   const found = new Map<string, Lead>();
-  const queue = [...symptoms.leads];
+  const queue = symptoms.leads.toSorted((a, b) => a.weight - b.weight);
   while (queue.length > 0 && found.size < LEADS_MAX) {
-    const lead = queue.sort((a, b) => a.weight - b.weight).pop()!;
+    const lead = queue.pop()!;
     const key = 'fact' in lead ? `${lead.fact.step.event.id} ${lead.fact.key}` : String(lead.missed.send.id);
     if (found.has(key) || lead.weight < WEIGHT_MIN) continue;
     found.set(key, lead);
-    for (const cause of dependencies.of(lead))
-      queue.push({
-        ...cause,
-        weight: cause.weight * lead.weight * (isRepetition(cause, lead, history) ? REPETITION : 1),
-      });
+    for (const cause of dependencies.of(lead)) {
+      const weight = cause.weight * lead.weight * (isRepetition(cause, lead, history) ? REPETITION : 1);
+      const position = partitionPoint(queue, (queued) => queued.weight <= weight);
+      queue.splice(position, 0, { ...cause, weight });
+    }
   }
   return [...found.values()];
 }

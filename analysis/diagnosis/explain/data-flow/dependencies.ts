@@ -1,4 +1,4 @@
-import { append } from '../../../../base/maps.js';
+import { append, getOrInsert } from '../../../../base/maps.js';
 import { partitionPoint } from '../../../../checkers/partition-point.js';
 import type { Micros, TraceEvent } from '../../../../engine/index.js';
 import { REQUEST_PREFIX, type AnyHandler } from '../../../../engine/protocol/runtime.js';
@@ -63,6 +63,8 @@ const UNDELIVERED_MAX = 24;
  */
 export class Dependencies {
   private readonly executions = new Map<string, Execution>();
+  /** A second search, from further symptoms, meets most facts again. */
+  private readonly causes = new Map<Fact, Lead[]>();
   /** The messages to each node, with the events of their first deliveries. */
   private readonly sends = new Map<string, { readonly send: TraceEvent; readonly arrival: number }[]>();
   private readonly starts: readonly RecordedStep[];
@@ -87,7 +89,10 @@ export class Dependencies {
       const sender = this.history.causeOf(this.history.calls.of(send.id)?.attempts[0] ?? send);
       return sender === undefined ? [] : [{ fact: effectOfSend(sender, send), weight: WEIGHT.sender }];
     }
-    const { fact } = lead;
+    return getOrInsert(this.causes, lead.fact, () => this.causesOf(lead.fact));
+  }
+
+  private causesOf(fact: Fact): Lead[] {
     const actual = this.actual(fact.step);
     const observed = fact.observe(actual);
     return [
@@ -291,7 +296,7 @@ function handlerOf({ protocol }: RecordedStep, type: string): AnyHandler | undef
 }
 
 /** Returns the fact that a step requested this send, which may be a message, a call or a reply. */
-function effectOfSend(sender: RecordedStep, { name = '', peer, body }: TraceEvent): Fact {
+export function effectOfSend(sender: RecordedStep, { name = '', peer, body }: TraceEvent): Fact {
   if (name.startsWith(REQUEST_PREFIX)) return effectFact(sender, 'call', name);
   if (name.startsWith('reply:')) return effectFact(sender, 'reply', name, (body as { readonly ref: string }).ref);
   return effectFact(sender, 'send', name, identityOf(peer!));

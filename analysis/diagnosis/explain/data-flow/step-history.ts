@@ -6,6 +6,7 @@ import { median } from '../../../../harness/statistics.js';
 import { TracedCalls } from '../calls.js';
 import { shiftInWords } from '../changes-in-words.js';
 import { LATE_FACTOR } from '../narrator.js';
+import { silentTimers } from '../silent-timers.js';
 import type { NodeState, RecordedStep } from './recorded-steps.js';
 import type { Path, StateReads } from './state-reads.js';
 
@@ -27,6 +28,8 @@ const WRITERS_PER_FIELD_MAX = 6;
 /** Indexes the steps of a run by node and by event, and finds the step that last wrote a value. */
 export class StepHistory {
   readonly calls: TracedCalls;
+  /** The last firings of the periodic timers that were not set again. */
+  readonly silentTimers: ReadonlySet<number>;
   private readonly byEvent = new Map<number, RecordedStep>();
   private readonly byNode = new Map<string, RecordedStep[]>();
   private readonly positions = new Map<RecordedStep, number>();
@@ -44,6 +47,7 @@ export class StepHistory {
     readonly trace: TraceLog,
   ) {
     this.calls = new TracedCalls(trace);
+    this.silentTimers = silentTimers(trace);
     for (const step of steps) {
       this.byEvent.set(step.event.id, step);
       this.positions.set(step, append(this.byNode, step.node.id, step));

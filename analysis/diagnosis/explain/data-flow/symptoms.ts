@@ -2,7 +2,6 @@ import { DEADLOCK } from '../../../../harness/check/explored-run.js';
 import type { ScenarioRun } from '../../../../harness/index.js';
 import { outcomeOf } from '../../shrink/outcome.js';
 import { failingStep } from '../last-causes.js';
-import { silentTimers } from '../silent-timers.js';
 import type { Lead } from './dependencies.js';
 import { behaviourFact, effectFact, writeFact, type Fact } from './fact.js';
 import type { MemoryRead, StateRead } from './invariant-reads.js';
@@ -203,7 +202,7 @@ function deadEnds(first: RecordedStep, history: StepHistory, weight: number): Le
  * each node, since these calls show the state in which the system is stuck.
  */
 function stallLeads(history: StepHistory, isLiveness: boolean): Lead[] {
-  const silent = silentTimers(history.trace);
+  const silent = history.silentTimers;
   const latest = new Map((isLiveness ? history.steps : []).map((step) => [`${step.node.id} ${step.title}`, step]));
   return [...new Set([...latest.values(), ...[...silent].map((id) => history.stepAt(id)!)])].map((step) => {
     const hasStopped = silent.has(step.event.id) || history.caused(step.event.id, 'halt').length > 0;

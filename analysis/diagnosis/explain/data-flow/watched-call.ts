@@ -278,8 +278,11 @@ class WatchedCall implements AccessListener {
 
   private standIn(state: NodeState): unknown {
     const node = { ...this.call.node, id: identityOf(this.call.node.id) };
-    const send = (to: string, message: { readonly type: string }): void =>
+    const send = (to: string, message: { readonly type: string }): void => {
+      // An edited state can name no receiver. The engine would end such a step with an exception too.
+      if (typeof to !== 'string') throw new TypeError(`the receiver of ${message.type} is not a node`);
       this.effect('send', message.type, to, message);
+    };
     const random: Random = {
       integer: (label, min) => this.answer(`integer ${label}`, min),
       chance: (label) => this.answer(`chance ${label}`, false),

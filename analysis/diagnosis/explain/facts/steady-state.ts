@@ -1,11 +1,12 @@
 import { outcomeOf } from '../../shrink/outcome.js';
-import type { RunRecord } from '../record/run-record.js';
+import type { RunRecord, Witness } from '../record/run-record.js';
 import { blockingConditions } from '../stall/blocking-conditions.js';
 import { blockingFieldFacts, blockingFields } from '../stall/blocking-fields.js';
 import { drainingQueue } from '../stall/draining-queue.js';
 import { keptValues } from '../stall/kept-values.js';
 import { loops } from '../stall/loops.js';
 import { missingTimers } from '../stall/missing-timers.js';
+import type { SteadyFact } from '../stall/steady-fact.js';
 import { SteadyPeriod } from '../stall/steady-period.js';
 import { stuckRequest } from '../stall/stuck-request.js';
 import type { ProvenFact } from './proven-fact.js';
@@ -37,4 +38,16 @@ export function steadyFacts(period: SteadyPeriod): ProvenFact[] {
   const paths = fields.map(({ path }) => path);
   const hasWrite = blocks.some(({ steady }) => steady?.aspect === 'since');
   return [...symptoms, ...blocks, ...keptValues(period, paths, !hasWrite)];
+}
+
+/** Returns one round of the steps that a fact is about: the sender of a message, its receiver, and that of the answer. */
+export function repeatedSteps({ aspect, event }: SteadyFact, period: SteadyPeriod): Witness[] {
+  // The lines of a library are long, and have no counts.
+  if (period.record.log !== undefined || (aspect !== 'repeats' && aspect !== 'because')) return [];
+  const example = period.steps.find((step) => step.event.id === event || step.sends.some(({ id }) => id === event));
+  const send = example?.sends.find(({ id }) => id === event);
+  const receiver = send && period.receiverOf(send);
+  const answer = receiver?.sends.find(({ peer }) => peer === send?.node);
+  const steps = [example, receiver, answer && period.receiverOf(answer)];
+  return steps.flatMap((step) => (step === undefined ? [] : { event: step.event, isRepeated: true }));
 }

@@ -18,7 +18,7 @@ import { handlerChain } from '../handler-chain.js';
 import { failingStep } from '../last-causes.js';
 import { WITH_STATES, type ChainLink } from '../narrator.js';
 import { overloadSteps } from '../overload-steps.js';
-import { handlerCandidates, type TracedFailure } from '../story/handler-candidates.js';
+import { HandlerCandidates, type TracedFailure } from '../story/handler-candidates.js';
 import type { FailingRepro } from '../suspect.js';
 import { stepReader, type Recording, type Rerun, type RunRecord, type Step, type Witness } from './run-record.js';
 
@@ -80,7 +80,8 @@ function recordOf(traced: TracedFailure, dependencies: Dependencies): Omit<RunRe
     last,
     steps,
     causes,
-    candidates: (witnesses) => handlerCandidates(withCausesOf(witnesses, traced, dependencies), witnesses),
+    candidates: (witnesses, required, isBackground) =>
+      new HandlerCandidates(withCausesOf(witnesses, traced, dependencies), witnesses, required, isBackground),
     unreadBy: ({ event }) => unreadFieldsOf(history.stepAt(event.id)!, runFacts),
     lineOf: (event, focus = {}) => lineIn(watchCall(history.stepAt(event)!, runFacts, true, focus), focus),
     stalls: {
@@ -92,13 +93,14 @@ function recordOf(traced: TracedFailure, dependencies: Dependencies): Omit<RunRe
   };
 }
 
-/** Follows the writes of witnesses backwards, such as those of the blocking fields of a stall. */
+/** Follows the writes of witnesses backwards, if they block a stall or remove a value. */
 function withCausesOf(witnesses: readonly Witness[], traced: TracedFailure, dependencies: Dependencies): TracedFailure {
   const { symptoms, history } = traced;
-  const followed = witnesses.filter(({ isCause }) => symptoms.isLiveness || isCause);
-  const writes = followed.flatMap(({ event, path }) => {
+  const writes = witnesses.flatMap(({ event, path, stage }) => {
     const step = history.stepAt(event.id);
-    return step && path ? { fact: writeFact({ step, paths: [path] }, traced.last), weight: 1 } : [];
+    return step && path && (symptoms.isLiveness || stage?.name === 'removal')
+      ? { fact: writeFact({ step, paths: [path] }, traced.last), weight: 1 }
+      : [];
   });
   if (writes.length === 0) return traced;
   const leads = searchBackwards({ ...symptoms, leads: [...symptoms.leads, ...writes] }, dependencies, history);

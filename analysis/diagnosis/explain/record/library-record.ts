@@ -15,7 +15,7 @@ import { LibraryLines, ProbedLines } from '../library/library-lines.js';
 import { LibraryNarrator } from '../library/library-narrator.js';
 import { LibrarySteps, type Election } from '../library/library-steps.js';
 import type { DocumentHistory } from './document-history.js';
-import { stepsIn, type Candidate, type Rerun, type RunRecord } from './run-record.js';
+import { stepsIn, type Candidate, type Rerun, type RunRecord, type Witness } from './run-record.js';
 
 /** Two elections and two commits among three nodes take about this many steps. */
 const STEPS_MAX = 18;
@@ -23,6 +23,8 @@ const STEPS_MAX = 18;
 const FILLERS_MAX = 10;
 const ELECTIONS_MAX = 3;
 const VOTES_MAX = 3;
+/** A library cannot be run again on an edited message, so a step that a rule asks for always comes with its sender. */
+const SENDERS_MAX = 1;
 
 /**
  * Adds to a record what peers that run a protocol library reveal: their elections, their commits and the conditions that
@@ -52,28 +54,37 @@ export function recordLibrary(record: RunRecord, stops: readonly ChainLink[]): R
   const byOwner = Map.groupBy(steps, ({ event }) => log.ownerOf(event.id).id);
   const parts = neededSteps(failed, log, []).flatMap(({ id }) => byOwner.get(id) ?? []);
   const causes = new Map(parts.map((part) => [part, changedPaths(part.event)]));
-  const candidates: RunRecord['candidates'] = (witnesses) => {
-    const owners = witnesses.map(({ event }) => log.ownerOf(event.id));
+  const candidates: RunRecord['candidates'] = (witnesses, required, isBackground = () => false) => {
+    const ownersOf = (some: readonly Witness[]): TraceEvent[] => some.map(({ event }) => log.ownerOf(event.id));
+    const owners = ownersOf(witnesses);
     // Replicas are compared long after the failure, so the last steps and changes of the run have no part in it.
     const isOfDocuments = record.documents !== undefined;
-    const needed = isOfDocuments
+    const relevant = isOfDocuments
       ? worthTelling([...owners, ...writesBeforeCrashes(log)], log)
       : neededSteps(failed, log, owners);
-    const all = [...needed, ...(isOfDocuments ? editsAndMerges(log, record.documents!) : fillers(log))];
+    const isTold = (step: TraceEvent): boolean => owners.includes(step) || !isBackground(step.id);
+    const named = ownersOf(required).flatMap((step) => log.withCauses(step, SENDERS_MAX));
+    const needed = worthTelling([...relevant.filter(isTold), ...named], log);
+    const others = isOfDocuments ? editsAndMerges(log, record.documents!) : fillers(log);
+    const all = [...needed, ...others.filter(isTold)];
     const narrator = new LibraryNarrator(log, all);
     const describe = (step: TraceEvent): ChainLink[] => {
       const link = narrator.describe(step);
       const line = lineOf(step.id);
       return link === null ? [] : [{ ...link, ...(line && { source: { handler: step.name ?? 'start', ...line } }) }];
     };
-    return [
+    const offered: Candidate[] = [
       // The line of a restart would be the adapter's.
       {
         isEssential: true,
-        describe: () => stops.map(({ source: _, ...stop }) => linkOf({ ...stop, did: textWithoutBase64(stop.did) })),
+        describe: () =>
+          stops
+            .filter(({ event }) => !isBackground(event))
+            .map(({ source: _, ...stop }) => linkOf({ ...stop, did: textWithoutBase64(stop.did) })),
       },
       ...all.map((step, i): Candidate => ({ isEssential: i < needed.length, describe: () => describe(step) })),
     ];
+    return { all: offered };
   };
   const stalls = { steps: () => lines.fold(steps), rerun: rerunWithProbes };
   return { ...record, log, lineOf, causes, candidates, stalls };

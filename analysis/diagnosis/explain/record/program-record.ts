@@ -12,7 +12,7 @@ import { stuckStep } from '../programs/stuck-step.js';
 import type { FailingRepro } from '../suspect.js';
 import { documentHistoryOf } from './document-history.js';
 import { recordLibrary } from './library-record.js';
-import { stepsIn, type Candidate, type Recording, type RunRecord, type Witness } from './run-record.js';
+import { stepsIn, type Candidates, type Recording, type RunRecord, type Witness } from './run-record.js';
 
 /** The number of ranked steps that faults and crashes cannot displace, and the number that are worth a line. */
 const STEPS = { essential: 7, max: 12 };
@@ -58,12 +58,13 @@ function recordOf(failing: FailingRepro, { last, ranked, stops, statements, code
   const ids = ranked.map(({ event }) => (statements.has(event) ? trace.event(trace.event(event).cause).cause : event));
   const causes = new Map(ids.flatMap((id) => byEvent.get(id) ?? []).map((step) => [step, []]));
   const told = ranked.filter((link) => !isBareInvocation(link, ranked, trace));
-  const candidates = (witnesses: readonly Witness[]): Candidate[] => {
+  const candidates = (witnesses: readonly Witness[]): Candidates => {
     const essential = [...stuckStep(failing.failed), ...stops, ...witnessLinks(witnesses, told, trace)];
-    return [
+    const all = [
       { isEssential: true, describe: () => essential },
       ...told.slice(0, STEPS.max).map((link, i) => ({ isEssential: i < STEPS.essential, describe: () => [link] })),
     ];
+    return { all };
   };
   const documents = documentHistoryOf(failing);
   const lineOf: RunRecord['lineOf'] = (event) => code.positions.get(event)?.statement;

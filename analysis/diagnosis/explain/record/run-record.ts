@@ -50,8 +50,8 @@ export interface Witness {
   readonly path?: Path;
   /** A clause to add to the key step. */
   readonly note?: string;
-  /** True if the story should also show what led to the write. In a stall, it always does. */
-  readonly isCause?: true;
+  /** True if the step is an example of those that repeat in a stall. */
+  readonly isRepeated?: true;
   /** A further effect of the step, to be listed with the others. */
   readonly effect?: string;
   /** A reply of the step, which the story must show. */
@@ -62,10 +62,19 @@ export interface Witness {
 
 /** An event that the key steps may show. */
 export interface Candidate {
-  /** True if the event is shown even if the story is full. */
+  /** True if a rule of the story asks for the event. Any other is shown only if there is room. */
   readonly isEssential: boolean;
   /** Returns its link, and those without which a reader could not understand it. */
   readonly describe: () => readonly ChainLink[];
+}
+
+/** The events that the key steps may show, with the most relevant first. */
+export interface Candidates {
+  readonly all: readonly Candidate[];
+  /** Returns the links of equal steps at other nodes, which are shown if they fold into the same line. */
+  parallelTo?(link: ChainLink): readonly ChainLink[];
+  /** Adds the position of its code to a link. That is slow, so it waits until the story is complete. */
+  locate?(link: ChainLink): ChainLink;
 }
 
 /** A failing run, as far as its kind of node can see it. A fact that lacks one of the optional parts is not found. */
@@ -78,8 +87,16 @@ export interface RunRecord extends FailingRepro {
   readonly lineOf: (event: number, focus?: Focus) => SourcePosition | undefined;
   /** The steps on which the failure depends, with their writes that matter. The most relevant is first. */
   readonly causes: ReadonlyMap<Step, readonly Path[]>;
-  /** Returns the witnesses of the facts and the other events that matter, with the most relevant first. */
-  readonly candidates: (witnesses: readonly Witness[]) => readonly Candidate[];
+  /**
+   * Returns the witnesses of the facts, the required events and the others that matter.
+   *
+   * @param isBackground given for a stall: true for an event that its steady state makes redundant
+   */
+  readonly candidates: (
+    witnesses: readonly Witness[],
+    required: readonly Witness[],
+    isBackground?: (event: number) => boolean,
+  ) => Candidates;
   readonly stalls?: StallSupport;
   /** Returns the fields of a step's message that its handler has neither read nor passed on. */
   readonly unreadBy?: (step: Step) => readonly string[];

@@ -15,7 +15,7 @@ const ANY = '*';
 
 /**
  * The same run without its faults. It shows which steps and values are normal, such as a follower that redirects every
- * request. It only ranks the facts about a stall, and no sentence rests on it.
+ * request. It only selects and ranks the facts about a stall, and no sentence rests on it.
  */
 export class HealthyRun {
   /** Empty if the system is also stuck without faults. */

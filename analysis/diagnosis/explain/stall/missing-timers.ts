@@ -6,6 +6,8 @@ import { likewise, steadyFact, type SteadyFact } from './steady-fact.js';
 import type { SteadyPeriod } from './steady-period.js';
 
 const TIMERS_MAX = 2;
+/** A node needs no timer if more than this fraction of its healthy steps begin without one. */
+const RESTING_MIN = 0.25;
 
 interface PendingTimer {
   readonly name: string;
@@ -20,8 +22,8 @@ export function missingTimers(period: SteadyPeriod): SteadyFact[] {
     ...period.steps.flatMap(({ event }) => [event, ...(event.timers ?? [])].map(({ name }) => name)),
   ]);
   const losses = timers.flatMap(({ pendingNames, lastUse, lostInCrash }) => {
-    if (pendingNames.length === 0 && lastUse !== undefined && lastUse.time < period.from)
-      return { timer: 'timer', loss: lastUse };
+    const hasNone = pendingNames.length === 0 && lastUse !== undefined && lastUse.time < period.from;
+    if (hasNone && !restsWhenHealthy(lastUse.node, period)) return { timer: 'timer', loss: lastUse };
     const lost = [...lostInCrash].find(([name]) => !inUse.has(name));
     return lost === undefined ? [] : { timer: `timer ${lost[0]}`, loss: lost[1] };
   });
@@ -35,6 +37,12 @@ export function missingTimers(period: SteadyPeriod): SteadyFact[] {
   );
 }
 
+/** True if a node often has no timer in a healthy run too, like one that sets a timer only to flush a buffer. */
+function restsWhenHealthy(node: string | null, { healthy }: SteadyPeriod): boolean {
+  const steps = healthy.steps.filter(({ event }) => event.node === node);
+  return new NodeTimers(steps).rests > RESTING_MIN * steps.length;
+}
+
 function timerFact(timer: string, losses: readonly TraceEvent[], { record }: SteadyPeriod): SteadyFact {
   const loss = losses[0]!;
   const says = `${loss.node} has had no ${timer} since ${formatSeconds(loss.time)}, when ${occasionOf(loss)}${likewise(loss, losses)}`;
@@ -45,6 +53,8 @@ function timerFact(timer: string, losses: readonly TraceEvent[], { record }: Ste
 class NodeTimers {
   /** The last step before which a timer was pending. */
   lastUse: TraceEvent | undefined;
+  /** The number of steps that found no timer pending, although the node has had one. */
+  rests = 0;
   /** The timers that have not been set since a crash ended them, each with the restart. */
   readonly lostInCrash = new Map<string, TraceEvent>();
   private readonly pending = new Map<string, PendingTimer>();
@@ -61,6 +71,7 @@ class NodeTimers {
   private follow(event: TraceEvent): void {
     const { pending, lostInCrash } = this;
     if (pending.size > 0) this.lastUse = event;
+    else if (this.lastUse !== undefined) this.rests += 1;
     if (event.kind === 'start') {
       for (const name of this.pendingNames) lostInCrash.set(name, event);
       pending.clear();

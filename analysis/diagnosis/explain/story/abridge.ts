@@ -3,7 +3,7 @@ import type { Plain } from '../../../../engine/index.js';
 import type { Path } from '../data-flow/state-reads.js';
 import { ANSWER_FIELD, hasNamedFields, informativeFields, isEmpty, shortenByFields, wholeValue } from '../words.js';
 
-const LEAVES_MAX = 40;
+export const LEAVES_MAX = 40;
 const LEAF_LENGTH_MAX = 48;
 /** A nested value of this length is not taken apart. */
 const WHOLE_LENGTH_MAX = 28;
@@ -47,7 +47,19 @@ export function abridge(record: object, { length, rankOf = () => RANK.unused, ov
     if (kept.add(leaf).size > 1 && text().length > lengthMax) kept.delete(leaf);
   }
   if (kept.size === 0) kept.add(leaves[0]!);
-  return filled.every((leaf) => kept.has(leaf)) && all.length <= LEAVES_MAX ? text() : `${text()}, …`;
+  if (filled.every((leaf) => kept.has(leaf)) && all.length <= LEAVES_MAX) return text();
+  return [text(), ...cutLength(record, kept), '…'].join(', ');
+}
+
+/** Returns the length of a record's longest list of which an item is left out, because it cannot be counted then. */
+function cutLength(record: object, kept: ReadonlySet<Leaf>): string[] {
+  const lists = informativeFields(record).flatMap(([name, list]) => {
+    const paths = [...kept].flatMap(({ path }) => (path[0] === name ? [path] : []));
+    if (!Array.isArray(list) || list.length < 2 || paths.some(({ length }) => length === 1)) return [];
+    return new Set(paths.map(([, index]) => index)).size < list.length ? { name, length: list.length } : [];
+  });
+  const [longest] = lists.sort((a, b) => b.length - a.length);
+  return longest === undefined ? [] : [`${longest.name}.length ${longest.length}`];
 }
 
 /** Like `abridge`, for any value, and with the brackets of a record. */
@@ -79,7 +91,7 @@ function interestOf(leaf: Leaf): number {
   return isAnswer(leaf) ? 2 : 1;
 }
 
-function leavesOf(value: Plain, path: Path): Leaf[] {
+export function leavesOf(value: Plain, path: Path): Leaf[] {
   if (path.length > 0 && wholeValue(value).length <= WHOLE_LENGTH_MAX) return [{ path, value }];
   if (hasFields(value)) return informativeFields(value).flatMap(([key, field]) => leavesOf(field, [...path, key]));
   if (!Array.isArray(value) || !value.some(hasFields)) return [{ path, value }];

@@ -1,16 +1,14 @@
 // The steps without which another step of a story would mislead.
 
 import type { TraceEvent } from '../../../../engine/index.js';
-import type { Finding } from '../data-flow/backward-search.js';
+import type { Finding, StepFinding } from '../data-flow/backward-search.js';
 import type { MissedMessage } from '../data-flow/dependencies.js';
-import { behaviourFact, writeFact, type Fact } from '../data-flow/fact.js';
+import { behaviourFact, writeFact } from '../data-flow/fact.js';
 import type { RecordedStep } from '../data-flow/recorded-steps.js';
 import { overlaps, startsWith, type Path } from '../data-flow/state-reads.js';
 import type { StepHistory } from '../data-flow/step-history.js';
 import { fingerprint } from '../data-flow/watched-call.js';
 import { isTimestamp } from '../words.js';
-
-type StepFinding = Extract<Finding, { readonly step: RecordedStep }>;
 
 /** A value that changes more often between two steps is a counter or the like, whose writes would fill the story. */
 const LINKING_WRITES_MAX = 3;
@@ -41,7 +39,7 @@ export function companionsOf(
 /** A step that stores something as it sends a message may count on its arrival, as a queue does that removes a job. */
 function durableSender(send: TraceEvent, history: StepHistory): RecordedStep | undefined {
   const sender = history.causeOf(send);
-  return sender && durablePaths(sender, history).length > 0 ? sender : undefined;
+  return sender && history.changedBy(sender).some(([half]) => half === 'durable') ? sender : undefined;
 }
 
 /** If an equal message has arrived in time, a late one is not the whole reason why its effect is missing. */
@@ -93,23 +91,4 @@ function linkingWrites({ step, facts }: StepFinding, better: readonly Finding[],
 
 function tracesPath({ facts }: StepFinding, path: Path): boolean {
   return facts.some(({ paths = [] }) => paths.some((traced) => overlaps(traced, path)));
-}
-
-/**
- * Returns the writes with which two replies have taken effect, if one node has stored both in the same field. An example
- * is the pair of commits in a write skew.
- */
-export function racingWrites(replying: readonly RecordedStep[], history: StepHistory): Fact[] {
-  const [first, second] = replying.flatMap((reply) => {
-    const step = reply.event.kind === 'deliver' ? history.causeOf(reply.event) : undefined;
-    const paths = step === undefined ? [] : durablePaths(step, history);
-    return step === undefined || paths.length === 0 ? [] : { step, paths };
-  });
-  if (first === undefined || second === undefined || first.step === second.step) return [];
-  const isOneField = first.step.node.id === second.step.node.id && first.paths[0]![1] === second.paths[0]![1];
-  return isOneField ? [first, second].map((write) => writeFact(write, write.step.event.id)) : [];
-}
-
-function durablePaths(step: RecordedStep, history: StepHistory): Path[] {
-  return history.changedBy(step).filter(([half]) => half === 'durable');
 }

@@ -190,11 +190,17 @@ function writesInWords(step: RecordedStep, paths: readonly Path[], history: Step
     const time = TIME_FIELD.test(name) ? timeInWords(is, clockReadings(step, name, is, history)) : undefined;
     if (shift(path) !== null && !isOneChange(path)) return `${name} ${shift(path)}`;
     if (is === undefined && isEmpty(was)) return `${name} removed`;
-    if (time !== undefined || isEmpty(was) || hasGrown(was, is))
-      return `${name} = ${time ?? abridgeValue(is, VALUE_LENGTH)}`;
+    if (time !== undefined || isEmpty(was) || hasGrown(was, is)) return `${name} = ${time ?? newValueInWords(is)}`;
     const change = contrast(name, was, is, [(value) => abridgeValue(value, VALUE_LENGTH), exactValue]);
     return `${change.name}: ${change.was} → ${change.is}`;
   });
+}
+
+/** A list that is cut keeps its length. */
+function newValueInWords(value: Plain): string {
+  const text = abridgeValue(value, VALUE_LENGTH);
+  const isCut = Array.isArray(value) && value.length > 1 && text !== wholeValue(value);
+  return isCut ? `${text} (length ${value.length})` : text;
 }
 
 function hasGrown(was: Plain, is: Plain): boolean {

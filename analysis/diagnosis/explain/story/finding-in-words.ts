@@ -7,15 +7,14 @@ import { roughly } from '../../../../harness/wording/warning-text.js';
 import { resultInWords, timeoutInWords } from '../call-in-words.js';
 import type { MissedMessage } from '../data-flow/dependencies.js';
 import type { Fact } from '../data-flow/fact.js';
-import { fingerprint, type RunFacts } from '../data-flow/watched-call.js';
+import { fingerprint } from '../data-flow/watched-call.js';
 import type { RecordedStep } from '../data-flow/recorded-steps.js';
 import type { StepHistory } from '../data-flow/step-history.js';
 import { contentInWords, linkOf, lossInWords, type ChainLink } from '../narrator.js';
-import { silentTimers } from '../silent-timers.js';
 import { inWords, isTimestamp } from '../words.js';
 import { abridge, RANK, type Abridgement } from './abridge.js';
 import { effectsInWords } from './effects-in-words.js';
-import { leafRanker } from './leaf-ranker.js';
+import type { LeafRanker } from './leaf-ranker.js';
 
 /** A step of this length fits on one line of the report, with its time. */
 export const LINE_LENGTH = 108;
@@ -32,7 +31,7 @@ const CHANGED_FIELDS_MAX = 2;
 export function stepLink(
   { step, facts }: { readonly step: RecordedStep; readonly facts: readonly Fact[] },
   history: StepHistory,
-  run: RunFacts,
+  rankOf: LeafRanker,
   mayWrap: boolean,
   isNamed = false,
 ): ChainLink {
@@ -46,7 +45,6 @@ export function stepLink(
     return linkOf({ ...parts, did: did.join('; ') });
   }
   const call = history.calls.endedAt(event.id);
-  const rankOf = leafRanker(step, facts, run);
   const linkWith = (content: string, did: string): ChainLink => {
     const says = [content, ...deliveryNotes(step, history)].join(', ');
     return linkOf({ ...parts, message: { from: [event.peer!], says }, did });
@@ -123,7 +121,7 @@ function triggerInWords({ event, node }: RecordedStep, history: StepHistory): st
   const call = history.calls.endedAt(id);
   if (call !== undefined) return timeoutInWords(call);
   if (kind === 'timer') {
-    const isSilent = silentTimers(history.trace).has(id);
+    const isSilent = history.silentTimers.has(id);
     return `${inWords(`timer ${name} fires`, body)}${isSilent ? ' and is not set again' : ''}`;
   }
   if (kind === 'connection') return `connection to ${peer} ${name === 'open' ? 'opens' : 'is reset'}`;

@@ -1,90 +1,136 @@
-import type { SourcePosition, StepSource } from '../data-flow/source-position.js';
+import { counted } from '../../../../checkers/values.js';
 import { differingConfigurations } from '../facts/membership-changes.js';
-import { mergeParallel, withFirstTime } from '../fewer-links.js';
+import { folded, mergeParallel, withFirstTime } from '../fewer-links.js';
 import { linkOf, type ChainLink } from '../narrator.js';
 import type { Candidate, RunRecord, Witness } from '../record/run-record.js';
-import { erasedAppend } from './erased-append.js';
-import { LINE_LENGTH } from './finding-in-words.js';
-import { isCrashFault, StoryFaults } from './story-faults.js';
+import { requiredSteps } from './required-steps.js';
+import { FAULTS_MAX, isCrashFault, StoryFaults } from './story-faults.js';
 
-/** A story has this many lines, of which its faults take at most `FAULT_LINES_MAX`. Further faults make it longer. */
-const LINES_MAX = 14;
-const FAULT_LINES_MAX = 2;
+/** No story has more steps, whatever the rules ask for. */
+export const KEY_STEPS_MAX = 30;
+/** One line is kept for the count of the steps that do not fit. */
+const LINES_MAX = KEY_STEPS_MAX - 1;
+/** Steps that no rule asks for may fill a story up to this length. */
+const USUAL_STEPS = 16;
 /** The story of a stall shares the screen with its steady state. */
-const STALL_LINES_MAX = 10;
-/** The source positions that do not fit behind their steps may add this many lines. */
-const POSITION_LINES_MAX = 3;
-/** A report without a suspect has these lines to spare for further positions. */
-const SUSPECT_LINES = 4;
-/** The length of a position such as `  election.ts:206`. The name of its file is known only after source maps apply. */
-const POSITION_LENGTH = 18;
+const USUAL_STALL_STEPS = 12;
 
 /**
- * Tells a failure in time order: its faults, the essential events, and as many of the others as fit.
+ * Tells a failure in time order: its faults, the steps that the rules of a story ask for, and the most relevant others.
  *
  * @param isBackground given for a stall: true for an event that its steady state makes redundant
  */
 export function tellKeySteps(
   record: RunRecord,
-  ofFacts: readonly Witness[],
-  hasSuspect: boolean,
+  witnesses: readonly Witness[],
   isBackground?: (event: number) => boolean,
 ): ChainLink[] {
-  const { trace, last, candidates } = record;
-  const witnesses = [...erasedAppend(record), ...ofFacts];
-  const isTold = ({ event }: ChainLink): boolean =>
-    witnesses.some((witness) => witness.event.id === event) || isBackground?.(event) !== true;
-  const ranked = candidates(witnesses).map((found) => ({ ...found, describe: () => found.describe().filter(isTold) }));
-  const essential = ranked.flatMap(({ isEssential, describe }) => (isEssential ? describe() : []));
-  const showsCrashes = essential.some(({ event }) => trace.event(event).kind === 'crash');
+  const { trace, last } = record;
+  const required = requiredSteps(record);
+  const candidates = record.candidates(witnesses, required.witnesses, isBackground);
+  const ranked = candidates.all;
+  const noted = ({ describe }: Candidate): ChainLink[] => describe().map((link) => withNote(link, witnesses));
+  const essential = ranked.filter(({ isEssential }) => isEssential);
+  // If the story is too long, it keeps the steps nearest to those that the rules begin with.
+  const asked = essential
+    .flatMap((candidate) => noted(candidate).map((link, distance) => ({ link, distance })))
+    .sort((a, b) => a.distance - b.distance)
+    .map(({ link }) => link);
+  const showsCrashes = asked.some(({ event }) => trace.event(event).kind === 'crash');
   const faults = new StoryFaults(trace, last, (note) => !showsCrashes || !isCrashFault(note));
-  const others = ranked.filter(({ isEssential }) => !isEssential);
-  const linesMax = isBackground === undefined ? LINES_MAX : STALL_LINES_MAX;
-  const positionLinesMax = POSITION_LINES_MAX + (hasSuspect ? 0 : SUSPECT_LINES);
-  const steps = filled(essential, others, linesMax - Math.min(faults.count, FAULT_LINES_MAX), positionLinesMax);
-  const noted = steps.map((link) => withNote(link, witnesses));
-  const story = mergeParallel([...noted, ...faults.links(steps, record.steps)].sort((a, b) => a.event - b.event));
-  return [...story.map((link) => withFirstTime(link, trace)), ...differingConfigurations(record)];
+  const ending = differingConfigurations(record);
+  const story = new Story(record, faults, ending.length);
+
+  const omitted = story.add(asked, LINES_MAX) ? [] : asked.filter((link) => !story.add([link], LINES_MAX));
+  const lengthMax = isBackground === undefined ? USUAL_STEPS : USUAL_STALL_STEPS;
+  for (const candidate of ranked.filter(({ isEssential }) => !isEssential))
+    if (story.length < lengthMax) story.add(noted(candidate), lengthMax);
+  // A step that plays a part in the life of a value has a line of its own.
+  const plain = story.steps.filter((link) => !witnesses.some(({ event, effect }) => event.id === link.event && effect));
+  for (const link of plain.flatMap((shown) => candidates.parallelTo?.(shown) ?? [])) story.add([link]);
+
+  const links = story.links();
+  const surplus = required.surplus.map(({ event }) => event.id);
+  const gap = omissionLinks(links, { step: omitted.map(({ event }) => event), operation: surplus });
+  const located = links.map((link) => withStage(candidates.locate?.(link) ?? link, witnesses));
+  return [...gap, ...located.map((link) => withFirstTime(link, trace)), ...ending];
 }
 
-function filled(
-  essential: readonly ChainLink[],
-  others: readonly Candidate[],
-  linesMax: number,
-  positionLinesMax: number,
-): ChainLink[] {
-  const links = new Map<number, ChainLink>();
-  for (const link of essential) if (!links.has(link.event)) links.set(link.event, link);
-  for (const { describe } of others) {
-    if (linesOf(links.values()) >= linesMax) break;
-    const added = describe().filter(({ event }) => !links.has(event));
-    const longer = [...links.values(), ...added];
-    const fits = linesOf(longer) <= linesMax && linesOf(longer, POSITION_LENGTH) <= linesMax + positionLinesMax;
-    if (fits) for (const link of added) links.set(link.event, link);
+/** The steps that have been chosen so far. */
+class Story {
+  steps: readonly ChainLink[] = [];
+  /** The number of lines, with the faults and after folding. */
+  length: number;
+
+  /** @param reserved the number of further lines that the caller will add */
+  constructor(
+    private readonly record: RunRecord,
+    private readonly faults: StoryFaults,
+    private readonly reserved: number,
+  ) {
+    this.length = this.lengthWith([]);
   }
-  return [...links.values()];
+
+  /** Adds all the links, or none of them and returns false. By default, they must fold into the existing lines. */
+  add(links: readonly ChainLink[], lengthMax = this.length): boolean {
+    const steps = Array.from(
+      Map.groupBy([...this.steps, ...links], ({ event }) => event).values(),
+      ([first]) => first!,
+    );
+    const length = steps.length === this.steps.length ? this.length : this.lengthWith(steps);
+    if (length > Math.max(lengthMax, this.length)) return false;
+    this.steps = steps;
+    this.length = length;
+    return true;
+  }
+
+  /** Returns the lines in time order. Every fault has a line if there is room. */
+  links(): ChainLink[] {
+    const whole = this.linesOf(this.steps, Infinity);
+    return whole.length + this.reserved <= LINES_MAX ? whole : this.linesOf(this.steps, FAULTS_MAX);
+  }
+
+  private lengthWith(steps: readonly ChainLink[]): number {
+    return this.linesOf(steps, FAULTS_MAX).length + this.reserved;
+  }
+
+  private linesOf(steps: readonly ChainLink[], faultsMax: number): ChainLink[] {
+    const { record, faults } = this;
+    const all = [...steps, ...faults.links(steps, record.steps, faultsMax)];
+    all.sort((a, b) => a.event - b.event);
+    // Two equal lines of a program may belong to different requests, as in a race.
+    return record.stalls?.execute === undefined ? mergeParallel(all) : folded(all, record.trace);
+  }
 }
 
-function linesOf(links: Iterable<ChainLink>, positionLength = 0): number {
-  const lengths = Array.from(links, ({ says, source }) => says.length + (source === undefined ? 0 : positionLength));
-  return lengths.reduce((lines, length) => lines + Math.ceil(length / LINE_LENGTH), 0);
+/** Returns the line that says how much the story lacks. It borrows the event of the first step. */
+function omissionLinks(links: readonly ChainLink[], wanted: Record<'step' | 'operation', number[]>): ChainLink[] {
+  const shown = new Set(links.flatMap(({ event, events }) => events ?? event));
+  const parts = Object.entries(wanted).flatMap(([noun, events]) => {
+    const { size } = new Set(events).difference(shown);
+    return size === 0 ? [] : counted(size, `further ${noun}`);
+  });
+  const [first] = links;
+  if (first === undefined || parts.length === 0) return [];
+  return [linkOf({ event: first.event, time: first.time, at: [], did: `left out: ${parts.join(' and ')}` })];
 }
 
 function withNote(link: ChainLink, witnesses: readonly Witness[]): ChainLink {
   const own = witnesses.filter(({ event }) => event.id === link.event);
   const note = own.find((witness) => witness.note !== undefined)?.note;
-  // The note on an erased append already describes its removal.
-  const others = note === undefined ? own : own.filter(({ stage }) => stage?.name !== 'removal');
-  const effects = new Set(others.flatMap(({ effect }) => effect ?? []));
+  const effects = new Set(own.flatMap(({ effect }) => effect ?? []));
   if (note === undefined && effects.size === 0) return link;
-  const stage = own.findLast((witness) => witness.stage !== undefined)?.stage;
-  const source = link.source && stage?.position && withStatement(link.source, stage.position);
   const noted = [link.did, note].filter(Boolean).join(', ');
   const did = [noted, ...effects].filter(Boolean).join('; ');
-  return linkOf({ ...link, did, ...(stage && { stage: stage.name }), ...(source && { source }) });
+  return linkOf({ ...link, did });
 }
 
-/** The caller belongs to the statement that is replaced. */
-function withStatement({ caller: _, ...source }: StepSource, statement: SourcePosition): StepSource {
-  return { ...source, statement };
+/** Gives a step its part in the life of a lost value, with the line that played that part. */
+function withStage(link: ChainLink, witnesses: readonly Witness[]): ChainLink {
+  const stage = witnesses.findLast((witness) => witness.event.id === link.event && witness.stage !== undefined)?.stage;
+  if (stage === undefined || link.at.length === 0) return link;
+  if (link.source === undefined || stage.position === undefined) return { ...link, stage: stage.name };
+  // The caller belongs to the statement that is replaced.
+  const { caller: _, ...source } = link.source;
+  return { ...link, stage: stage.name, source: { ...source, statement: stage.position } };
 }

@@ -5,17 +5,20 @@ import { changesBetween } from '../../../../engine/trace/changes.js';
 import type { Fact } from '../data-flow/fact.js';
 import { fingerprint, watchCall, type RunFacts } from '../data-flow/watched-call.js';
 import type { RecordedStep } from '../data-flow/recorded-steps.js';
-import { RANK, type Leaf } from './abridge.js';
+import { LEAVES_MAX, leavesOf, RANK, type Leaf } from './abridge.js';
 
 /** The fields of a message are tested against this many of a step's facts. */
 const FACTS_MAX = 2;
 const VARIANTS_MAX = 6;
 
+/** Returns the `RANK` of a field of a message. */
+export type LeafRanker = (leaf: Leaf) => number;
+
 /**
  * Returns a function that rates a field of a step's message, by executing the step again with other values in that
  * field. For example, a lower `term` only makes Raft ignore a reply, whereas a lower `matchIndex` changes what it stores.
  */
-export function leafRanker(step: RecordedStep, facts: readonly Fact[], run: RunFacts): (leaf: Leaf) => number {
+export function leafRanker(step: RecordedStep, facts: readonly Fact[], run: RunFacts): LeafRanker {
   const message = step.args[0] as Plain;
   const outcomeWith = (received: Plain) => {
     const execution = watchCall({ ...step, args: [received, step.args[1]] }, run);
@@ -42,8 +45,17 @@ export function leafRanker(step: RecordedStep, facts: readonly Fact[], run: RunF
   return ({ path, value }) =>
     getOrInsert(ranks, path.join(), () => {
       const variants = neighboursOf(value).map((to) => applyChanges(message, [{ path, to }]));
-      return Math.max(RANK.unused, ...variants.slice(0, VARIANTS_MAX).map(rankOf));
+      let rank: number = RANK.unused;
+      for (const variant of variants.slice(0, VARIANTS_MAX))
+        if (rank < RANK.decisive) rank = Math.max(rank, rankOf(variant));
+      return rank;
     });
+}
+
+/** True if another value in some field of a step's message would make the step act differently, short of ignoring it. */
+export function contentsMatter(step: RecordedStep, rankOf: LeafRanker): boolean {
+  const leaves = leavesOf(step.args[0] as Plain, []).slice(0, LEAVES_MAX);
+  return leaves.some((leaf) => rankOf(leaf) === RANK.decisive);
 }
 
 /** Returns values that differ a little. A value that is far off could send a handler into a long loop. */

@@ -28,7 +28,7 @@ export function routineLinks(
     const count = between.filter((step) => startOf(step, history) === start).length;
     const did = `timer ${start.event.name} fires; after ${counted(count, 'routine message')}, ${markInWords(markOf(end)!)}`;
     const link = linkOf({ event: end.event.id, time: end.event.time, at: [end.node.id], did });
-    for (const step of steps) links.set(step, link);
+    for (const step of steps) if (step.event.id <= end.event.id) links.set(step, link);
   }
   return links;
 }

@@ -1,4 +1,5 @@
 import { formatSeconds } from '../../../../base/format-time.js';
+import { getOrInsert } from '../../../../base/maps.js';
 import { counted } from '../../../../checkers/values.js';
 import { kindOf } from '../../../../engine/faults/fault.js';
 import { UNNAMED_PARTITION } from '../../../../engine/faults/kinds/partition.js';
@@ -15,7 +16,7 @@ import type { Step } from '../record/run-record.js';
 import { crashInWords } from './crash-in-words.js';
 
 /** A minimized run rarely has more faults. Beyond this number, those that concern the story are preferred. */
-const FAULTS_MAX = 8;
+export const FAULTS_MAX = 8;
 /** The number of crashes on one line whose losses are described. */
 const CRASHES_MAX = 3;
 
@@ -45,6 +46,8 @@ const AFFECTS: Readonly<Record<string, (note: FaultNote, victim: Victim) => bool
 export class StoryFaults {
   private readonly faults: readonly InjectedFault[];
   private readonly victims: readonly Victim[];
+  /** A story is laid out many times, and describing a crash takes a pass over the trace. */
+  private readonly losses = new Map<string, string[]>();
 
   /**
    * @param last the id of the last event that can have caused the failure
@@ -80,15 +83,11 @@ export class StoryFaults {
     });
   }
 
-  get count(): number {
-    return this.faults.length;
-  }
-
   /**
    * @param steps the other links of the story. A fault names one of their messages if it can.
    * @param recorded the steps of the run, which show what a crash has lost
    */
-  links(steps: readonly ChainLink[], recorded: readonly Step[] = []): ChainLink[] {
+  links(steps: readonly ChainLink[], recorded: readonly Step[] = [], faultsMax = FAULTS_MAX): ChainLink[] {
     const { trace, faults } = this;
     const inStory = new Set(steps.flatMap(({ event }) => [event, trace.event(event).cause]));
     const nodes = new Set(steps.flatMap(({ at }) => at));
@@ -103,7 +102,7 @@ export class StoryFaults {
     const shown = series
       .toReversed()
       .sort((a, b) => rank(b) - rank(a))
-      .slice(0, FAULTS_MAX);
+      .slice(0, faultsMax);
     const links = shown.map((same) => {
       const { id: event, time } = same[0]!.begin;
       const victims = [...new Set(same.flatMap((fault) => fault.victims))];
@@ -112,7 +111,7 @@ export class StoryFaults {
       const isShown = victims.some(({ send }) => send.id === next?.event);
       const did = [
         faultText(same),
-        ...lostWrites(same, recorded, trace),
+        ...getOrInsert(this.losses, `${event} ${same.length}`, () => lostWrites(same, recorded, trace)),
         ...(isShown ? [] : victimText(victims, inStory)),
       ].join('; ');
       return linkOf({ event, time, at: [], did });

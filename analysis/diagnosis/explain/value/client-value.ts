@@ -30,7 +30,9 @@ export interface Miss {
   readonly reply: Sending;
 }
 
-interface Operation extends TracedOperation {
+/** An operation of a client, with the steps that received and answered it. */
+export interface ClientOperation extends TracedOperation {
+  readonly arrivals: readonly Step[];
   readonly accesses: readonly KeyAccess[];
   readonly reply: Sending | undefined;
   readonly hasSucceeded: boolean;
@@ -40,22 +42,30 @@ interface Operation extends TracedOperation {
 export class ClientValues {
   /** The values, in the order in which their requests arrived. */
   readonly all: ClientValue[] = [];
-  /** The operations of the checker's counterexample, in the order in which they ended. */
-  private readonly involved: readonly Operation[];
+  /** The operations, in the order in which they ended. */
+  readonly operations: readonly ClientOperation[];
+  /** The operations of the checker's counterexample. */
+  readonly involved: readonly ClientOperation[];
   /** The values that each successful operation has read and written. */
-  private readonly revealed = new Map<Operation, ClientValue[]>();
+  private readonly revealed = new Map<ClientOperation, ClientValue[]>();
 
   constructor(private readonly record: RunRecord) {
     const operations = tracedOperations(record);
+    this.operations = operations;
     const evidence = evidenceOf(record.failed);
     this.involved = operations.filter(({ index }) => evidence.includes(index));
-    const receivers = new Map(record.steps.toReversed().map((step) => [step.received?.id, step]));
     for (const operation of operations) {
-      const arrival = operation.requests.map(({ id }) => receivers.get(id)).find((step) => step !== undefined);
+      const [arrival] = operation.arrivals;
       if (arrival !== undefined) this.addWrites(operation, arrival);
     }
     this.all.sort((a, b) => a.arrival.event.id - b.arrival.event.id);
     for (const operation of operations.filter(({ hasSucceeded }) => hasSucceeded)) this.addReads(operation);
+  }
+
+  /** Returns the values that an operation has read, and those that it has tried to write. */
+  usedBy(operation: ClientOperation): ClientValue[] {
+    const written = this.all.filter(({ arrival }) => arrival === operation.arrivals[0]);
+    return [...(this.revealed.get(operation) ?? []), ...written];
   }
 
   /** Finds an acknowledged value that an operation of the counterexample lacks, although it began later. */
@@ -64,7 +74,7 @@ export class ClientValues {
     const { operations: listed } = this.record.failed.violations[0]!.evidence as { operations: readonly number[] };
     const readers = this.involved.filter(({ index }) => listed.includes(index));
     for (const reader of readers.toReversed()) {
-      const isEarlier = ({ end }: Operation): boolean => (end?.id ?? Infinity) < (reader.requests[0]?.id ?? 0);
+      const isEarlier = ({ end }: ClientOperation): boolean => (end?.id ?? Infinity) < (reader.requests[0]?.id ?? 0);
       const known = this.involved.filter(isEarlier).flatMap((operation) => this.revealed.get(operation) ?? []);
       const [miss] = reader.accesses.flatMap((access) => this.missOf(access, reader, known) ?? []);
       if (miss !== undefined) return miss;
@@ -74,7 +84,7 @@ export class ClientValues {
 
   private missOf(
     access: KeyAccess,
-    { reply, hasSucceeded }: Operation,
+    { reply, hasSucceeded }: ClientOperation,
     known: readonly ClientValue[],
   ): Miss | undefined {
     // A refused compare-and-set has seen an unknown value.
@@ -86,7 +96,7 @@ export class ClientValues {
     return isSeenNewer ? undefined : { missed, seen, reply };
   }
 
-  private addWrites(operation: Operation, arrival: Step): void {
+  private addWrites(operation: ClientOperation, arrival: Step): void {
     const acknowledgement = operation.hasSucceeded ? operation.reply : undefined;
     for (const { key, writes, isAppend = false } of operation.accesses) {
       if (writes === undefined) continue;
@@ -96,7 +106,7 @@ export class ClientValues {
     }
   }
 
-  private addReads(operation: Operation): void {
+  private addReads(operation: ClientOperation): void {
     const { accesses, reply } = operation;
     if (reply === undefined) return;
     const sources = accesses.flatMap((access) => this.sourcesOf(access, reply));
@@ -128,9 +138,10 @@ function sees({ reads }: KeyAccess, { value, isAppend }: ClientValue): boolean {
   return Array.isArray(reads) && reads.some((item) => plainEquals(item, value));
 }
 
-function tracedOperations(record: RunRecord): Operation[] {
+function tracedOperations(record: RunRecord): ClientOperation[] {
   const { steps, trace, failed } = record;
   const senders = new Map(steps.flatMap((step) => step.sends.map((send) => [send.id, { step, send }] as const)));
+  const receivers = new Map(steps.toReversed().map((step) => [step.received?.id, step]));
   return operationsOf(record).map((operation) => {
     const { index, end } = operation;
     const invocation = failed.result.history[index]!;
@@ -139,6 +150,7 @@ function tracedOperations(record: RunRecord): Operation[] {
     const isRefusedSwap = invocation.f === 'cas' && completion?.value === false;
     return {
       ...operation,
+      arrivals: operation.requests.flatMap(({ id }) => receivers.get(id) ?? []),
       accesses: accessesOf(invocation, completion),
       reply: isAnswered ? senders.get(trace.event(end.cause).cause) : undefined,
       hasSucceeded: end?.kind === 'ok' && !isRefusedSwap,

@@ -82,7 +82,8 @@ export { clientsOf, runScenario, simulationConfig, watched } from './run/run.js'
 
 export type { Property } from './schema/property-schema.js';
 export type { Published } from './schema/published-schema.js';
-export { nodesOf, type Scenario } from './schema/scenario.js';
+export { nodesOf } from './schema/nodes-of.js';
+export type { Scenario } from './schema/scenario.js';
 export type { RunPlan } from './schema/schema.js';
 export type { Settings } from './schema/settings.js';
 export { swarmFamilies } from './schema/swarm-families.js';

@@ -13,7 +13,7 @@ import { hasWorkload } from '../../engine/operations/has-workload.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { changesBetween } from '../../engine/trace/changes.js';
 import type { ScenarioRun } from '../../harness/index.js';
-import { nodesOf } from '../../harness/schema/scenario.js';
+import { nodesOf } from '../../harness/schema/nodes-of.js';
 import type { Failure } from './claims/claim.js';
 import { TraceReader } from './trace-reader.js';
 

@@ -1,7 +1,8 @@
 import { beforeFinalReads } from '../description/final-reads.js';
 import { whyCold } from '../load/goodput.js';
 import { replicasOf } from '../schema/failover-problems.js';
-import { nodesOf, type Scenario } from '../schema/scenario.js';
+import { nodesOf } from '../schema/nodes-of.js';
+import type { Scenario } from '../schema/scenario.js';
 import { asLimit, optional, required, type CheckCoverage } from './coverage.js';
 import { finalReadsCoverage } from './final-reads-coverage.js';
 import { membershipCoverage } from './membership-coverage.js';

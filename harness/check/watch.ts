@@ -5,7 +5,8 @@ import { historyCheckOf } from '../history/history-checks.js';
 import { OnlineProperties } from './properties/online-properties.js';
 import { groupsFor } from './properties/property-signature.js';
 import { EarlyEnd } from '../liveness/early-end.js';
-import { nodesOf, type Scenario } from '../schema/scenario.js';
+import { nodesOf } from '../schema/nodes-of.js';
+import type { Scenario } from '../schema/scenario.js';
 import { CountedEvents } from './properties/counted-events.js';
 
 /** The results of the checks made during a run. */

@@ -6,7 +6,8 @@ import { hasUnrepairedFault, permanentCrashesIn } from '../faults/unrepaired-fau
 import { mayChangeMembers } from '../liveness/membership-requests.js';
 import { editAdvice } from '../wording/edit-advice.js';
 import { nameList } from '../wording/name-list.js';
-import { nodesOf, type Scenario } from '../schema/scenario.js';
+import { nodesOf } from '../schema/nodes-of.js';
+import type { Scenario } from '../schema/scenario.js';
 import type { SwarmPlan } from '../swarm/swarm-plan.js';
 import { findDuties, minoritiesOf } from './duties.js';
 import { findSoleServer } from './sole-server.js';

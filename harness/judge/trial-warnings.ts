@@ -4,7 +4,7 @@ import { permanentCrashesIn } from '../faults/unrepaired-faults.js';
 import { nameList } from '../wording/name-list.js';
 import type { ScenarioRun } from '../check/scenario-run.js';
 import { editAdvice } from '../wording/edit-advice.js';
-import { nodesOf } from '../schema/scenario.js';
+import { nodesOf } from '../schema/nodes-of.js';
 import type { Settings } from '../schema/settings.js';
 import type { Warning } from '../wording/warning.js';
 import { findDuties } from './duties.js';

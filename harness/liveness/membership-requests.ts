@@ -1,6 +1,7 @@
 import { declaredRequests } from '../../engine/membership/membership-config.js';
 import type { Plain, ScriptedOperation } from '../../engine/index.js';
-import { nodesOf, type Scenario } from '../schema/scenario.js';
+import { nodesOf } from '../schema/nodes-of.js';
+import type { Scenario } from '../schema/scenario.js';
 
 const VERBS = 'add|remove|promote|demote|change|set|replace';
 const NOUNS = '(?:server|node|peer|member|membership|voter|nonvoter|learner|replica)s?';

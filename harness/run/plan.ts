@@ -1,6 +1,7 @@
 import { produce } from '../schema/immutable.js';
 import { unknownName } from '../fields/unknown-name.js';
-import { makeScenario, nodesOf, ScenarioError, type Scenario } from '../schema/scenario.js';
+import { nodesOf } from '../schema/nodes-of.js';
+import { makeScenario, ScenarioError, type Scenario } from '../schema/scenario.js';
 import { planSchema, type RunPlan, type ScenarioInput } from '../schema/schema.js';
 
 /**

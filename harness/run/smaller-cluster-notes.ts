@@ -1,4 +1,5 @@
-import { nodesOf, type Scenario } from '../schema/scenario.js';
+import { nodesOf } from '../schema/nodes-of.js';
+import type { Scenario } from '../schema/scenario.js';
 
 /** Says that a plan has fewer nodes than its scenario, because the quorums of the run then differ from the expected ones. */
 export function smallerClusterNotes(scenario: Scenario): string[] {

@@ -359,8 +359,6 @@ function finalReadsProblems({ finalReads = false, check, parts }: ScenarioData):
   return [{ path: ['finalReads'], message: `${why}; list the requests to send in finalReads.operations` }];
 }
 
-export { nodesOf };
-
 /** Returns the model that the history is checked against; null if there is no check, or the check has no model. */
 export function modelOf(scenario: Scenario): AnyModel | null {
   return historyCheckOf(scenario)?.model ?? null;

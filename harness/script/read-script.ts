@@ -1,6 +1,7 @@
 import type { AnyProtocol } from '../../engine/index.js';
 import { nearest } from '../nearest.js';
-import { nodesOf, type Scenario } from '../schema/scenario.js';
+import { nodesOf } from '../schema/nodes-of.js';
+import type { Scenario } from '../schema/scenario.js';
 import { readYamlWith, ScenarioFileError } from '../schema/yaml.js';
 import { ActionLine, type ScriptContext } from './action-line.js';
 import { readCommand, type Command } from './commands.js';

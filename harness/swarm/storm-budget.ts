@@ -1,5 +1,6 @@
 import type { Budget, Fault } from '../../engine/index.js';
-import { nodesOf, type Scenario } from '../schema/scenario.js';
+import { nodesOf } from '../schema/nodes-of.js';
+import type { Scenario } from '../schema/scenario.js';
 
 /** The pending events that a run with duplicated messages may have, in all and for each pair of nodes. */
 const QUEUE_MAX = { base: 20_000, perPair: 20 };

@@ -6,7 +6,8 @@ import { withDrawnTimes } from './drawn-times.js';
 import { resizedSystem } from './resized-system.js';
 import type { SeededDraws } from './seeded-draws.js';
 import { nodeOptionProblems, optionProblems } from '../schema/option-problems.js';
-import { nodesOf, ScenarioError, type Scenario } from '../schema/scenario.js';
+import { nodesOf } from '../schema/nodes-of.js';
+import { ScenarioError, type Scenario } from '../schema/scenario.js';
 
 type Options = Readonly<Record<string, Plain>>;
 type NodeOptions = NonNullable<Added['nodeOptions']>;

@@ -3,7 +3,8 @@ import { keyOf } from '../../engine/operations/operation-value.js';
 import { keyName } from '../../engine/clients/workload.js';
 import { UsageError, type NodeId } from '../../engine/index.js';
 import { pow } from '../../engine/random/math.js';
-import { nodesOf, type Scenario } from '../schema/scenario.js';
+import { nodesOf } from '../schema/nodes-of.js';
+import type { Scenario } from '../schema/scenario.js';
 import { workloadRequests } from '../../engine/operations/workload-requests.js';
 
 /** The nodes that store some of the keys of a group. */

@@ -6,7 +6,7 @@ import { patienceOf } from '../liveness/recovery-period.js';
 import { nameList } from '../wording/name-list.js';
 import { beforeFinalReads } from '../description/final-reads.js';
 import type { JudgedRun } from '../check/scenario-run.js';
-import { nodesOf } from '../schema/scenario.js';
+import { nodesOf } from '../schema/nodes-of.js';
 import { lateViolation } from './find-warnings.js';
 import type { EndedRun } from './follow-up.js';
 import { MessageLoop } from './message-loop.js';

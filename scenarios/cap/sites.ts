@@ -1,7 +1,8 @@
 import { UsageError } from '../../engine/index.js';
 import { protocolsOf } from '../../engine/layout/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
-import { nodesOf, type Scenario } from '../../harness/schema/scenario.js';
+import { nodesOf } from '../../harness/schema/nodes-of.js';
+import type { Scenario } from '../../harness/schema/scenario.js';
 
 /** Each site costs a run, and adds clients to every run. */
 const SITES_MAX = 16;

@@ -6,7 +6,8 @@ import {
   type StateService,
 } from '../../engine/index.js';
 import { ms } from '../../engine/time.js';
-import { nodesOf, type Scenario } from '../../harness/schema/scenario.js';
+import { nodesOf } from '../../harness/schema/nodes-of.js';
+import type { Scenario } from '../../harness/schema/scenario.js';
 import { shares } from './availability.js';
 import { BOUNDS, SETTLING } from './cap-run.js';
 import type { Instance, InstanceService, Separation, ServiceRun } from './instance-service.js';

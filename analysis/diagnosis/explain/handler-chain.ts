@@ -1,7 +1,7 @@
 import type { Micros, TraceEvent, TraceLog } from '../../../engine/index.js';
 import { faultNoteOf } from '../../../engine/faults/fault-note.js';
 import type { ScenarioRun } from '../../../harness/index.js';
-import { nodesOf } from '../../../harness/schema/scenario.js';
+import { nodesOf } from '../../../harness/schema/nodes-of.js';
 import { outcomeOf } from '../shrink/outcome.js';
 import { latestRecoveryStart } from '../shrink/recovery-period.js';
 import { TracedCalls, type TracedCall } from './calls.js';

@@ -12,7 +12,7 @@ import { checkRunHistory } from '../../../harness/history/run-history.js';
 import { isAboutService } from '../../../harness/check/liveness.js';
 import { beforeFinalReads, finalReadsOf } from '../../../harness/description/final-reads.js';
 import { optionsForCause } from '../../../harness/run/purpose.js';
-import { nodesOf } from '../../../harness/schema/scenario.js';
+import { nodesOf } from '../../../harness/schema/nodes-of.js';
 import type { Repro } from '../repro/repro.js';
 import { executeRepro } from '../repro/run-repro.js';
 import { defaultEffectsOnFiles } from './disk-limits.js';

@@ -1,7 +1,7 @@
 import { recordSteps } from '../../../analysis/diagnosis/explain/data-flow/recorded-steps.js';
 import { fingerprint, watchOwnCall } from '../../../analysis/diagnosis/explain/data-flow/watched-call.js';
 import type { Suspect } from '../../../analysis/diagnosis/index.js';
-import { nodesOf } from '../../../harness/schema/scenario.js';
+import { nodesOf } from '../../../harness/schema/nodes-of.js';
 import { scenarioOf } from '../../../analysis/diagnosis/repro/run-repro.js';
 import type { Failure } from './claim.js';
 import { ownCopy } from '../../../engine/content/own-copy.js';

@@ -2,7 +2,8 @@ import { showValue } from '../../../checkers/values.js';
 import type { ObservedEvent } from '../../../engine/index.js';
 import { copiesOf, isComposed, partsOf } from '../../../engine/layout/parts-of.js';
 import type { EventPattern, Property } from '../../schema/property-schema.js';
-import { nodesOf, type Scenario } from '../../schema/scenario.js';
+import { nodesOf } from '../../schema/nodes-of.js';
+import type { Scenario } from '../../schema/scenario.js';
 import { balancesIn, fieldOf, matches, replyOf } from './property-events.js';
 import { described } from './property-input.js';
 

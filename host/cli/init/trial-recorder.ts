@@ -1,7 +1,7 @@
 import type { Micros, RunResult, UsageError } from '../../../engine/index.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import type { Scenario } from '../../../harness/index.js';
-import { nodesOf } from '../../../harness/schema/scenario.js';
+import { nodesOf } from '../../../harness/schema/nodes-of.js';
 import type { Host } from '../../../programs/system/host.js';
 import { RefusedFeature } from '../../../programs/system/refused-feature.js';
 import { survey, type Sighting, type Survey } from '../../../programs/system/survey.js';

@@ -4,7 +4,7 @@ import type { HistoryEvent, Micros, Simulation } from '../../../engine/index.js'
 import { withFields } from '../../../engine/run-result.js';
 import type { Period } from '../../../harness/load/service-sample.js';
 import type { Scenario, ScenarioRun } from '../../../harness/index.js';
-import { nodesOf } from '../../../harness/schema/scenario.js';
+import { nodesOf } from '../../../harness/schema/nodes-of.js';
 import type { OutageThresholds } from '../../../harness/timeline/fault-free-thresholds.js';
 import { RequestLog } from '../../../harness/timeline/request-log.js';
 import {

@@ -3,7 +3,7 @@ import type { ExperimentRunReport } from '../../../analysis/report/json/reports.
 import { inMacrotask } from '../../../base/node/macrotask.js';
 import { loadTrial, type LoadTrial } from '../../../harness/experiment/load-trial.js';
 import type { Scenario } from '../../../harness/index.js';
-import { nodesOf } from '../../../harness/schema/scenario.js';
+import { nodesOf } from '../../../harness/schema/nodes-of.js';
 import { faultFreeThresholds, type OutageThresholds } from '../../../harness/timeline/fault-free-thresholds.js';
 import { locatedInFile } from '../../input/files/located-in-file.js';
 import type { LoadScenario } from '../../input/loading/load.js';

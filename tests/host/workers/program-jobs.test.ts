@@ -57,7 +57,10 @@ const JOBS: {
   ],
   script: [({ folder }) => ({ file: `${folder}/script.txt` }), 'boom'],
   measure: [({ target }) => ({ target, listedAs: 'scenario', timers: [], ...ONE }), 'violation'],
-  'measure-seeds': [({ target }) => ({ target, listedAs: 'scenario', timers: [], settings: ONE.settings, seeds: ['1', '2'] }), 'violation'],
+  'measure-seeds': [
+    ({ target }) => ({ target, listedAs: 'scenario', timers: [], settings: ONE.settings, seeds: ['1', '2'] }),
+    'violation',
+  ],
   thresholds: [({ target }) => ({ target, seed: '1', settings: { clients: CLIENTS } }), 'null'],
   'replayed-service': [({ target }) => ({ target, changes: {}, seed: '1', administration: [] }), 'stoppedAt'],
   'program-files': [({ target }) => ({ target }), 'main.js'],

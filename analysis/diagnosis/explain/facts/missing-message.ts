@@ -1,5 +1,5 @@
 import type { TraceEvent, TraceLog } from '../../../../engine/index.js';
-import { nodesOf } from '../../../../harness/schema/scenario.js';
+import { nodesOf } from '../../../../harness/schema/nodes-of.js';
 import { isSocketPacket } from '../programs/packet-in-words.js';
 import type { RunRecord } from '../record/run-record.js';
 import { writtenBy } from './client-writes.js';

@@ -5,7 +5,7 @@ import type { FaultNote, Plain, TraceEvent, TraceLog } from '../../../../engine/
 import { nodeKindOf } from '../../../../engine/protocol/node-kind.js';
 import { faultNoteOf } from '../../../../engine/faults/fault-note.js';
 import type { ScenarioRun } from '../../../../harness/index.js';
-import { nodesOf } from '../../../../harness/schema/scenario.js';
+import { nodesOf } from '../../../../harness/schema/nodes-of.js';
 import { isStallProperty } from '../../../../harness/wording/warning.js';
 import { evidenceOf } from '../data-flow/operations.js';
 import { linkOf, markInWords, Narrator, type ChainLink } from '../narrator.js';

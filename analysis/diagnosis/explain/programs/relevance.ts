@@ -1,6 +1,6 @@
 import type { TraceEvent, TraceLog } from '../../../../engine/index.js';
 import type { ScenarioRun } from '../../../../harness/index.js';
-import { nodesOf } from '../../../../harness/schema/scenario.js';
+import { nodesOf } from '../../../../harness/schema/nodes-of.js';
 import { evidenceOf } from '../data-flow/operations.js';
 import { failingStep } from '../last-causes.js';
 import { electionWins, isSample } from './election-wins.js';

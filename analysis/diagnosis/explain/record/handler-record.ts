@@ -1,6 +1,6 @@
 import type { Invariant, TraceLog } from '../../../../engine/index.js';
 import { PURPOSE } from '../../../../harness/run/purpose.js';
-import { nodesOf } from '../../../../harness/schema/scenario.js';
+import { nodesOf } from '../../../../harness/schema/nodes-of.js';
 import { DETERMINISM } from '../../repro/determinism.js';
 import { executeRepro } from '../../repro/run-repro.js';
 import { outcomeOf } from '../../shrink/outcome.js';

@@ -3,7 +3,7 @@ import { RECENTLY_APPLIED } from '../../../../engine/programs/applied-commands.j
 import { nodeKindOf } from '../../../../engine/protocol/node-kind.js';
 import type { ScenarioRun } from '../../../../harness/index.js';
 import { PURPOSE } from '../../../../harness/run/purpose.js';
-import { nodesOf } from '../../../../harness/schema/scenario.js';
+import { nodesOf } from '../../../../harness/schema/nodes-of.js';
 import { executeRepro } from '../../repro/run-repro.js';
 import { positionOf } from '../data-flow/call-site.js';
 import type { Path } from '../data-flow/state-reads.js';

@@ -2,7 +2,7 @@ import { countEach } from '../../../../base/maps.js';
 import { UsageError, type Micros, type Plain } from '../../../../engine/index.js';
 import { valueAt } from '../../../../engine/trace/changes.js';
 import { PURPOSE } from '../../../../harness/run/purpose.js';
-import { nodesOf } from '../../../../harness/schema/scenario.js';
+import { nodesOf } from '../../../../harness/schema/nodes-of.js';
 import type { Path } from '../data-flow/state-reads.js';
 import { handlerKey, type RunRecord, type Step } from '../record/run-record.js';
 import { isReply, messageKind, stepKind } from './behaviour.js';

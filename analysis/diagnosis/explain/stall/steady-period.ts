@@ -1,7 +1,7 @@
 import type { HistoryEvent, Micros, TraceEvent } from '../../../../engine/index.js';
 import { keyTextsOf } from '../../../../harness/liveness/key-texts.js';
 import type { Stall } from '../../../../harness/liveness/stalls.js';
-import { nodesOf } from '../../../../harness/schema/scenario.js';
+import { nodesOf } from '../../../../harness/schema/nodes-of.js';
 import { outcomeOf } from '../../shrink/outcome.js';
 import type { Path } from '../data-flow/state-reads.js';
 import type { RunRecord, Step } from '../record/run-record.js';

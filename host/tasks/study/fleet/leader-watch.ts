@@ -3,7 +3,8 @@ import { LEADING_ROLES } from '../../../../engine/membership/service-quorums.js'
 import { Simulation, type Observer } from '../../../../engine/index.js';
 import { simulationConfig } from '../../../../harness/run/run.js';
 import type { RunOptions } from '../../../../harness/check/scenario-run.js';
-import { nodesOf, type Scenario } from '../../../../harness/schema/scenario.js';
+import { nodesOf } from '../../../../harness/schema/nodes-of.js';
+import type { Scenario } from '../../../../harness/schema/scenario.js';
 import { operationIn } from '../../../../harness/run/requests.js';
 
 /** Leaders may depose each other at first. One that lasts until this many requests are served is likely to stay. */

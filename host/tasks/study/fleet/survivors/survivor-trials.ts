@@ -15,7 +15,8 @@ import {
 } from '../../../../../engine/index.js';
 import type { Meaning } from '../../../../../analysis/failure-logs/trace-scenario.js';
 import { simulationConfig } from '../../../../../harness/run/run.js';
-import { nodesOf, type Scenario } from '../../../../../harness/schema/scenario.js';
+import { nodesOf } from '../../../../../harness/schema/nodes-of.js';
+import type { Scenario } from '../../../../../harness/schema/scenario.js';
 import { KEYS_MAX, ReplicaSets } from '../../../../../harness/timeline/replica-sets.js';
 import { operationIn } from '../../../../../harness/run/requests.js';
 import { LeaderWatch, SETTLING_REQUESTS } from '../leader-watch.js';

@@ -11,7 +11,7 @@ import { nodesAfter } from './state/state-lines.js';
 import { withTargetPath } from '../../engine/faults/earlier-key.js';
 import { excerpt } from '../fields/problems.js';
 import { isProtocol } from './is-protocol.js';
-import { isProtocolSetting } from './protocol-settings.js';
+import { isProtocolSetting } from '../protocol-settings.js';
 import { protocolsWith, protocolsWithPart } from './replace-protocol.js';
 
 /**

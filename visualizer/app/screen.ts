@@ -9,7 +9,7 @@ import type { Visit } from '../source/visit.js';
 import type { LeftView } from '../view/view-address.js';
 import type { ViewMode } from '../view/view-mode.js';
 import type { Content, ShownRun } from './content.js';
-import { settingFiles } from '../../harness/schema/protocol-settings.js';
+import { settingFiles } from '../../harness/protocol-settings.js';
 
 /**
  * Runs with more events than this are read-only, because the whole run is re-executed each time the user intervenes,

@@ -16,7 +16,7 @@ import { pngOf } from '../widgets/svg-image.js';
 import { positionOf } from '../view/view-address.js';
 import { LESSON_ELEMENT_ID } from '../../analysis/report/embed/element-ids.js';
 import { originalInTrace } from '../../engine/protocol/original-name.js';
-import { settingFiles } from '../../harness/schema/protocol-settings.js';
+import { settingFiles } from '../../harness/protocol-settings.js';
 
 /** The items of the export menu, and the status of an export that goes on after the menu has closed. */
 export function ExportItems({ isOpen, close }: { readonly isOpen: boolean; readonly close: () => void }): JSX.Element {

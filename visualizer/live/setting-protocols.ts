@@ -3,7 +3,7 @@ import { protocolNamed, type Settings } from '../../harness/index.js';
 import { exportsOfKind } from '../../harness/exported-scenarios.js';
 import type { Evaluation } from '../../harness/instances/reloaded-protocols.js';
 import { isProtocol } from '../../harness/schema/is-protocol.js';
-import { protocolFileSettings, settingFiles } from '../../harness/schema/protocol-settings.js';
+import { protocolFileSettings, settingFiles } from '../../harness/protocol-settings.js';
 
 /** The protocols that `--set protocol=FILE` has brought to this page. */
 export class SettingProtocols {

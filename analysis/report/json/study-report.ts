@@ -98,9 +98,6 @@ const serviceWarning = z.object({
   reproduce: z.string().optional().describe('The command that repeats a run with the violation or the warning'),
 });
 
-/** The name of the metric that a study has if its trace has gaps. */
-export const OBSERVED_DOWNTIME = 'observed downtime';
-
 const scenario = z.object({
   kind: z.literal('scenario'),
   scenario: z.string(),

@@ -25,6 +25,8 @@ const PARTS_MAX = 8;
 const LINKS_MAX = 12;
 /** The text of a causal chain has only its end. The JSON report has all of it. */
 const CHAIN_LINKS_MAX = 200;
+/** With the violation and the commands, a story of this many lines fills a screen of 30. */
+const STORY_LINES_MAX = 24;
 const SENTENCE_LENGTH_MAX = 800;
 const TEXT_INDENT = 12;
 const PATH_LENGTH_MAX = 60;
@@ -135,13 +137,18 @@ export function briefStoryLines(story: BriefStory, terminal: Terminal): string[]
   const more =
     file === undefined ? '' : terminal.paint('dim', '   a summary of the counterexample; more: npx splitbrain explain');
   const settings = linesOf(legible(needed?.settings.join('; ') ?? ''), proseWidth(terminal) - TEXT_INDENT);
-  return [
+  const storyWith = (stepLinesOf: (link: ChainLink, terminal: Terminal) => string[]): string[] => [
     ...(story.steadyState === undefined ? [] : steadyLines(story.steadyState, terminal)),
     heading('key steps', terminal) + more,
     ...(settings[0] === '' ? [] : labelled('needs', settings, terminal)),
-    ...briefSteps(story).flatMap((link) => briefStepLines(link, terminal)),
+    ...briefSteps(story).flatMap((link) => stepLinesOf(link, terminal)),
     ...(suspects.length === 0 ? [] : [heading('suspects', terminal), ...suspectLines(suspects, terminal)]),
   ];
+  const whole = storyWith(briefStepLines);
+  // Without a suspect, the positions are the only pointers to the code.
+  if (whole.length <= STORY_LINES_MAX || suspects.length === 0) return whole;
+  const tight = storyWith(tightStepLines);
+  return tight.length <= STORY_LINES_MAX ? tight : whole;
 }
 
 function steadyLines(state: SteadyState, terminal: Terminal): string[] {
@@ -165,6 +172,13 @@ function briefSteps({ keySteps = [], chain = [] }: BriefStory): readonly ChainLi
 function briefStepLines(link: ChainLink, terminal: Terminal): string[] {
   const { source } = link;
   return stepLines(link, source && briefSource(source), terminal);
+}
+
+/** Leaves out a position that needs a line of its own. `explain` shows them all. */
+function tightStepLines(link: ChainLink, terminal: Terminal): string[] {
+  const located = briefStepLines(link, terminal);
+  const bare = stepLines(link, undefined, terminal);
+  return located.length > bare.length ? bare : located;
 }
 
 function briefSource(source: StepSource): string {

@@ -1,5 +1,6 @@
 import { US_PER_SECOND } from '../../../engine/time.js';
-import { OBSERVED_DOWNTIME, type StudyMetric } from '../json/study-report.js';
+import { OBSERVED_DOWNTIME } from '../json/observed-downtime.js';
+import type { StudyMetric } from '../json/study-report.js';
 import { configurationText } from '../html/configuration-text.js';
 import { estimateLines, uptimeBounds, type Estimate } from '../html/estimate.js';
 import { OF_REQUESTS, shownMetrics } from '../html/shown-metrics.js';

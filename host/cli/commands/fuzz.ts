@@ -43,7 +43,7 @@ import { MATRIX_HELP, writeMatrix } from '../write-matrix.js';
 import type { Settings } from '../../../harness/index.js';
 import { ignoreInterrupted } from '../../workers/pool/interruption.js';
 import { jsonOutput } from '../json-output.js';
-import { settingFiles } from '../../../harness/schema/protocol-settings.js';
+import { settingFiles } from '../../../harness/protocol-settings.js';
 
 /** The report of a longer run takes a while, so its violation is printed first. */
 const QUICK_REPORT_EVENTS_MAX = 10_000;

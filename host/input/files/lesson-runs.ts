@@ -15,7 +15,7 @@ import { isScript, readText, shown, storedPath } from './files.js';
 import { isReplayed } from './is-replayed.js';
 import { withLocatedScenario } from './scenario-location.js';
 import { protocolOfScript } from './script-file.js';
-import { settingFiles } from '../../../harness/schema/protocol-settings.js';
+import { settingFiles } from '../../../harness/protocol-settings.js';
 import type { Settings } from '../../../harness/index.js';
 
 /** The runs of the user's files that a lesson names. */

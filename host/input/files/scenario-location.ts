@@ -7,7 +7,7 @@ import type { Repro } from '../../../analysis/diagnosis/index.js';
 import { relativePath } from '../../../base/node/native-paths.js';
 import { CAMPAIGN_FOLDER } from '../../tasks/defaults.js';
 import { shown, storedPath, textIfReadable } from './files.js';
-import { settingFiles, withMovedFiles } from '../../../harness/schema/protocol-settings.js';
+import { settingFiles, withMovedFiles } from '../../../harness/protocol-settings.js';
 
 /** The fields by which a repro or the header of a trace names its scenario. */
 type ScenarioReference = Pick<Repro, 'scenario' | 'file' | 'base' | 'settings'>;

@@ -17,7 +17,7 @@ import { extensionOf, isCodeFile, shown, storedPath } from './files.js';
 import { testCodeWithoutSecrets } from './test-variables.js';
 import { writeOutput } from '../../output/write-output.js';
 import { relativePath } from '../../../base/node/native-paths.js';
-import { protocolFileSettings } from '../../../harness/schema/protocol-settings.js';
+import { protocolFileSettings } from '../../../harness/protocol-settings.js';
 import { protocolExport } from '../loading/yaml-protocols.js';
 import type { Settings } from '../../../harness/index.js';
 

@@ -8,7 +8,7 @@ import { likeTsc } from './like-tsc.js';
 import { compileModules, hookedFunction } from './own-modules.js';
 import { yamlOfScript } from '../files/script-file.js';
 import { checkFilesIn, protocolFilesIn } from './yaml-protocols.js';
-import { settingFiles } from '../../../harness/schema/protocol-settings.js';
+import { settingFiles } from '../../../harness/protocol-settings.js';
 import type { Settings } from '../../../harness/index.js';
 
 /** The modules that the visualizer provides to a user's code. */

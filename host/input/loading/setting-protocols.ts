@@ -1,6 +1,6 @@
 import type { AnyProtocol } from '../../../engine/index.js';
 import type { Settings } from '../../../harness/index.js';
-import { protocolFileSettings } from '../../../harness/schema/protocol-settings.js';
+import { protocolFileSettings } from '../../../harness/protocol-settings.js';
 import { isCodeFile, shown, storedPath } from '../files/files.js';
 
 /**

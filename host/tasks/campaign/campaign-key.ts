@@ -7,7 +7,7 @@ import type { Settings } from '../../../harness/index.js';
 import type { SignedFailure } from '../../../analysis/diagnosis/causes/signature.js';
 import { secretMask, terminalMask } from '../../workers/secret-settings.js';
 import { namePart } from './repro-files.js';
-import { settingFiles } from '../../../harness/schema/protocol-settings.js';
+import { settingFiles } from '../../../harness/protocol-settings.js';
 
 /** These are too few to confirm a guess of a long value. */
 const CHECKSUM_DIGITS = 4;

@@ -26,7 +26,7 @@ import { Deadline } from '../deadline.js';
 import { emptyDiagnostics, type ModelDiagnostics, type ModelOutline, type ModelSource } from './load-model.js';
 import { SearchThread } from './search-thread.js';
 import type { InputRead } from './worker-protocol.js';
-import { settingFiles } from '../../../harness/schema/protocol-settings.js';
+import { settingFiles } from '../../../harness/protocol-settings.js';
 
 const PROGRESS_INTERVAL_MS = 200;
 

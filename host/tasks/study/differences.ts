@@ -3,7 +3,7 @@ import { mean, TRUSTED_VALUES_MIN } from '../../../harness/statistics.js';
 import { csvLine } from '../../../analysis/report/csv.js';
 import { configurationText, varyingSettings } from '../../../analysis/report/html/configuration-text.js';
 import { uptimeBounds, type Difference, type Estimate } from '../../../analysis/report/html/estimate.js';
-import { OBSERVED_DOWNTIME } from '../../../analysis/report/json/study-report.js';
+import { OBSERVED_DOWNTIME } from '../../../analysis/report/json/observed-downtime.js';
 import { addedCorrelation, cancelsCount, type RunPair } from './estimator/added-difference.js';
 import { observedTime } from './estimator/counted-estimates.js';
 import { correlationOf, differenceOfEstimates, meanDifference, scatterOf } from './estimator/difference-intervals.js';

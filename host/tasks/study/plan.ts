@@ -21,7 +21,7 @@ import type { Replay } from './fleet/replay.js';
 import { bareSetting } from '../../../harness/schema/duration-units.js';
 import { SchemaField } from '../../../harness/fields/schema-field.js';
 import { scenarioSchema } from '../../../harness/schema/schema.js';
-import { settingFiles, withMovedFiles } from '../../../harness/schema/protocol-settings.js';
+import { settingFiles, withMovedFiles } from '../../../harness/protocol-settings.js';
 
 export const SEEDS_MAX = 100_000;
 

@@ -6,7 +6,7 @@ import { eventPattern } from '../../../harness/schema/property-schema.js';
 import { isScript, isYaml, shown } from '../../input/files/files.js';
 import { isCode } from '../../input/loading/load.js';
 import type { Job } from '../pool/jobs.js';
-import { settingFiles, withMovedFiles } from '../../../harness/schema/protocol-settings.js';
+import { settingFiles, withMovedFiles } from '../../../harness/protocol-settings.js';
 
 const name = z.string().min(1).max(1_000);
 const names = z.array(name).min(1).readonly();

@@ -39,7 +39,7 @@ import { pageHtml, verdictProgram } from '../../input/files/page-html.js';
 import type { RunOutputs } from '../pool/jobs.js';
 import { nemesisOf, withNemesis } from './nemesis.js';
 import { violationInStep } from '../../../harness/verdict/unrepeated.js';
-import { settingFiles } from '../../../harness/schema/protocol-settings.js';
+import { settingFiles } from '../../../harness/protocol-settings.js';
 
 /**
  * The maximum number of events in the visualizer. Each event adds about 35 bytes to the page, and at this limit a

@@ -15,7 +15,7 @@ import { watchOwnCode } from './own-code-watch.js';
 import { restrictProcess } from './protocol-process.js';
 import { serializeError } from './serialize-error.js';
 import { threadId } from './thread-time.js';
-import { settingFiles } from '../../../harness/schema/protocol-settings.js';
+import { settingFiles } from '../../../harness/protocol-settings.js';
 
 // The worker thread runs one job at a time. The main thread monitors it through this shared memory.
 const { progress, permitted, isReused } = workerData as {

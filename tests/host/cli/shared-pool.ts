@@ -3,7 +3,7 @@ import { getOrInsert } from '../../../base/maps.js';
 import { codeVersion } from '../../../host/input/loading/code-version.js';
 import type { SubmitOptions } from '../../../host/workers/pool/executor.js';
 import type { Job, ResultOf } from '../../../host/workers/pool/jobs.js';
-import { settingFiles } from '../../../harness/schema/protocol-settings.js';
+import { settingFiles } from '../../../harness/protocol-settings.js';
 import { isCodeFile } from '../../../harness/code-file.js';
 
 const { WorkerPool } = (await import(new URL('../../../dist/cli/main.js', import.meta.url).href)) as typeof Main;

@@ -8,7 +8,7 @@ import { PACKAGE_ROOT } from '../../../../base/node/package-root.js';
 import type { Study } from '../plan.js';
 import type { Excerpts } from './log-excerpts.js';
 import { seriesFiles } from '../../../input/loading/imported-files.js';
-import { settingFiles } from '../../../../harness/schema/protocol-settings.js';
+import { settingFiles } from '../../../../harness/protocol-settings.js';
 
 /** The files on which a study's results depend. All paths are absolute. */
 export interface StudySources {

@@ -1,7 +1,7 @@
 import { DEFAULT_TIMEOUT } from '../../../../engine/clients/client-phase.js';
 import { US_PER_MS, type Micros } from '../../../../engine/time.js';
 import type { Estimate } from '../../../../analysis/report/html/estimate.js';
-import { OBSERVED_DOWNTIME } from '../../../../analysis/report/json/study-report.js';
+import { OBSERVED_DOWNTIME } from '../../../../analysis/report/json/observed-downtime.js';
 import type { DirectCount, Replay } from '../fleet/replay.js';
 import type { Measured } from '../measured.js';
 import { plannedEnd } from '../service-metrics.js';

@@ -1,4 +1,4 @@
-import { isCodeFile } from '../code-file.js';
+import { isCodeFile } from './code-file.js';
 
 /* The settings that name a protocol. Only the host and the visualizer can load the files in them. */
 

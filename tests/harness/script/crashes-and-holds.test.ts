@@ -123,7 +123,7 @@ describe("a node's messages to itself", () => {
 
   it('are released before a search continues the script', () => {
     const { scenario } = readScript(PROPOSAL, 'script', protocolNamed);
-    const prefix = { text: PROPOSAL, omitted: [] };
+    const prefix = { text: PROPOSAL, protocolNamed, omitted: [] };
     const { interventions } = prefixOf({ ...scenario, file: 'script', prefix } as unknown as Scenario, {});
     const delivered = interventions.flatMap((action) => (action.do === 'deliver' ? action.message : []));
     expect(delivered).toEqual(['n1>n1 Phase1a#1', 'n1>n1 Phase1b#1']);

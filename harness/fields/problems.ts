@@ -126,7 +126,11 @@ function ofUnion(branches: readonly (readonly Issue[])[], path: Path): Found[] {
   if (score(best) === 1) return best.filter(({ kind }) => kind === 'unknown-key');
   const all = found.flat();
   const names = all.flatMap((one) => one.names ?? []);
-  const expected = [...new Set(all.map((one) => one.expected))].join(' or ');
+  const alternatives = [...new Set(all.map((one) => one.expected))];
+  // A nested union may begin with the same alternative, as a distribution begins with a duration.
+  const expected = alternatives
+    .filter((one) => !alternatives.some((other) => other.startsWith(`${one} or `)))
+    .join(' or ');
   const kind = all.every((one) => one.kind === 'missing') ? 'missing' : 'wrong';
   return [{ path, kind, expected, ...(names.length === 0 ? {} : { names }) }];
 }

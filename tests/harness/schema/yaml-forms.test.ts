@@ -79,7 +79,7 @@ describe('handwritten YAML', () => {
     [
       'an error in aliased content, reported once',
       `${head}faults:\n  - &c { do: crash, target: n1, at: 1parsec }\n  - { <<: *c, target: n2 }\n`,
-      'f.yaml:7:37: faults.0.at: expected a duration such as 150ms (units: us, µs, ms, s, m, min, h, d), got "1parsec"',
+      'f.yaml:7:37: faults.0.at: expected a duration such as 150ms (units: us, µs, ms, s, m, min, h, d) or a mapping, got "1parsec"',
     ],
   ])('is rejected with its cause: %s', (_, text, message) => expect(errors(text)).toBe(message));
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { disabledBug } from '../../../harness/check/disabled-bug.js';
-import { readYamlScenario } from '../../../harness/schema/yaml.js';
+import { readYamlScenario } from '../../../harness/schema/read-yaml-scenario.js';
 
 const ZAB = 'protocol: zab\nnodes: 3';
 const SYSTEM = 'parts: { db: { protocol: zab, nodes: 3 } }';

@@ -1,23 +1,10 @@
 import { protocolsOf } from './parts-of.js';
 import { nodeKindOf } from '../protocol/node-kind.js';
+import { hasSameHandlers } from '../protocol/same-handlers.js';
 import type { AnyProtocol } from '../protocol/protocol.js';
 
 /** The key is the protocol's `bugs`, which its copies keep. */
 const declared = new WeakMap<object, AnyProtocol>();
-
-/** The fields of a protocol that create or change its state. */
-const STATE_CODE = [
-  'durable',
-  'volatile',
-  'onStart',
-  'onMessage',
-  'onTimer',
-  'onRequest',
-  'onAnyRequest',
-  'onResult',
-  'onDisk',
-  'onConnection',
-];
 
 /**
  * Declares that a protocol's handlers never depend on an object being in `durable` and in a second place. Only the
@@ -38,7 +25,6 @@ export function mayDraftOnlyDurable(protocol: AnyProtocol): boolean {
 /** A copy such as `{ ...raft, invariants: [] }` keeps the declaration, unless it replaces a handler. */
 function isDeclared(protocol: AnyProtocol): boolean {
   const original = declared.get(protocol.bugs);
-  return (
-    original !== undefined && STATE_CODE.every((name) => Reflect.get(protocol, name) === Reflect.get(original, name))
-  );
+  if (original === undefined || !hasSameHandlers(protocol, original)) return false;
+  return protocol.durable === original.durable && protocol.volatile === original.volatile;
 }

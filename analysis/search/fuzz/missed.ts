@@ -17,6 +17,14 @@ export interface Missed {
   readonly handlers: readonly string[];
 }
 
+interface PartHandlers {
+  readonly nodes: ReadonlySet<string>;
+  readonly own: readonly string[];
+  readonly forwarded: readonly string[];
+}
+
+const handlersByPart = new WeakMap<Part<AnyProtocol>, PartHandlers>();
+
 /**
  * Records which handlers run. The engine calls the host's `keyOf` with a handler's name before the handler first runs
  * on a node, so recording adds no cost per step.
@@ -45,15 +53,20 @@ export class HandlerCoverage {
     return { marks: ofParts((part) => unmarked(part.protocol)), handlers: ofParts((part) => this.missedIn(part)) };
   }
 
-  /** All forwarded requests share one handler. The result handler of a port that is not connected cannot run. */
-  private missedIn({ protocol, original, copies, ports }: Part<AnyProtocol>): string[] {
-    const ran = (handler: string): boolean =>
-      copies.some(({ nodes }) => nodes.some((node) => this.ran.get(handler)?.includes(node) === true));
-    const own = handlersOf(original, Object.keys(ports));
-    const forwarded = handlersOf(protocol).filter((handler) => !own.includes(handler));
+  /** All forwarded requests share one handler. */
+  private missedIn(part: Part<AnyProtocol>): string[] {
+    const { nodes, own, forwarded } = getOrInsert(handlersByPart, part, () => handlersOfPart(part));
+    const ran = (handler: string): boolean => this.ran.get(handler)?.some((node) => nodes.has(node)) === true;
     const missed = own.filter((handler) => !ran(handler));
     return forwarded.length === 0 || forwarded.some(ran) ? missed : [...missed, 'onAnyRequest'];
   }
+}
+
+/** The result handler of a port that is not connected cannot run. */
+function handlersOfPart({ protocol, original, copies, ports }: Part<AnyProtocol>): PartHandlers {
+  const own = handlersOf(original, Object.keys(ports));
+  const forwarded = handlersOf(protocol).filter((handler) => !own.includes(handler));
+  return { nodes: new Set(copies.flatMap(({ nodes }) => nodes)), own, forwarded };
 }
 
 function handlersOf(protocol: AnyProtocol, ports: readonly string[] = []): string[] {

@@ -1,8 +1,7 @@
 import { UsageError } from '../../../base/errors.js';
 import type { FilePosition } from '../../../harness/schema/located-document.js';
 import { placeOfName } from '../../../harness/schema/yaml.js';
-import { isCode } from '../loading/load.js';
-import { isYaml, readText } from './files.js';
+import { isCodeFile, isYaml, readText } from './files.js';
 
 /**
  * Adds a location to an error about an unknown name: the file that uses the name and, if they can be found, the line
@@ -18,7 +17,7 @@ export function locatedInFile(error: unknown, file: string, text: string | null)
   try {
     const searched = text ?? (isYaml(file) ? readText(file) : null);
     if (searched !== null) place = placeOfName(searched, error.message);
-    else if (isCode(file)) place = placeInCode(readText(file), error.message);
+    else if (isCodeFile(file)) place = placeInCode(readText(file), error.message);
   } catch {
     // The file has been removed, so report the error without a position.
   }

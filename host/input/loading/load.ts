@@ -7,19 +7,13 @@ import type { ProtocolSources } from '../../../harness/schema/yaml.js';
 import { declareUnshared } from '../../../engine/layout/unshared-states.js';
 import { loaders } from '../../../scenarios/generated/loaders.js';
 import { checkArgument, rules } from '../../tasks/check-options.js';
-import { extensionOf, isYaml, readText, shown, storedPath } from '../files/files.js';
+import { isCodeFile, isYaml, readText, shown, storedPath } from '../files/files.js';
 import { warnOfPitfalls, warnOfScenario } from './scenario-warnings.js';
 import { shellWord } from '../../../analysis/report/shell-words.js';
 import { asBuiltIn } from '../../../harness/wording/edit-advice.js';
 import type { LoadExports } from './load-code.js';
 
-const CODE = new Set(['.ts', '.mts', '.js', '.mjs']);
 const STDIN = '-';
-
-/** True if the target is a TypeScript or JavaScript file. */
-export function isCode(target: string): boolean {
-  return CODE.has(extensionOf(target));
-}
 
 export type LoadScenario = (target: string, source?: string) => Promise<Scenario | Experiment>;
 
@@ -54,7 +48,7 @@ export async function loadTarget(target: string, source?: string, load?: LoadExp
   if (target === STDIN) return loadYaml(source ?? '', 'standard input');
   const file = storedPath(target);
   if (isYaml(target)) return loadYaml(source ?? readText(file), shown(file), load);
-  if (isCode(target)) return withReplaceableParts(await (await import('./load-code.js')).loadCode(file, load));
+  if (isCodeFile(target)) return withReplaceableParts(await (await import('./load-code.js')).loadCode(file, load));
   try {
     const found = await withReplaceableParts(await shippedScenario(target));
     return found.kind === 'scenario' ? asBuiltIn(found) : found;

@@ -5,14 +5,13 @@ import type { AnyProtocol } from '../../../engine/index.js';
 import { definitionSiteOf } from '../../../engine/protocol/definition-site.js';
 import { isInPackage } from '../../../base/stack-frames.js';
 import type { Scenario } from '../../../harness/index.js';
-import { isYaml, readText, textIfReadable } from '../files/files.js';
+import { isCodeFile, isYaml, readText, textIfReadable } from '../files/files.js';
 import { PACKAGE_ROOT } from '../../../base/node/package-root.js';
 import { sourceTexts } from './code-version.js';
-import { isCode } from './load.js';
+import { hasSameHandlers } from '../../../engine/protocol/same-handlers.js';
 import { isSetProtocol } from '../../../harness/schema/replace-protocol.js';
 
 const BUILT_IN_FOLDERS = ['dist', 'protocols', 'scenarios'].map((folder) => join(PACKAGE_ROOT, folder, sep));
-const HANDLERS = ['onStart', 'onMessage', 'onTimer', 'onRequest', 'onAnyRequest', 'onResult', 'onDisk', 'onConnection'];
 const IMPORTS_ENGINE = /['"]splitbrain['"]/;
 const IMPORTS_TESTS = /['"](splitbrain\/(testing|vitest)|vitest|node:test|@jest\/globals)['"]/;
 const TEST_NAME = /\.(test|spec)\.\w+$/;
@@ -33,7 +32,7 @@ export async function protocolFilesOf(scenario: Scenario, protocols: readonly An
 }
 
 async function filesOfScenario(file: string): Promise<string[]> {
-  if (isCode(file)) return [resolve(file)];
+  if (isCodeFile(file)) return [resolve(file)];
   if (!isYaml(file)) return [];
   const { protocolFilesIn } = await import('./yaml-protocols.js');
   return Array.from(protocolFilesIn(readText(file)), (path) => resolve(file, '..', path));
@@ -58,7 +57,6 @@ function isBuiltInFile(file: string): boolean {
 /** Returns no files for a copy that has other handlers than its original. */
 function callersOfDefinition(protocol: AnyProtocol): string[] {
   const site = definitionSiteOf(protocol);
-  if (site === undefined) return [];
-  if (HANDLERS.some((name) => Reflect.get(protocol, name) !== Reflect.get(site.protocol, name))) return [];
+  if (site === undefined || !hasSameHandlers(protocol, site.protocol)) return [];
   return site.frames.map(({ file }) => (file.startsWith('file:') ? fileURLToPath(file) : resolve(file)));
 }

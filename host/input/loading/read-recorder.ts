@@ -4,11 +4,10 @@ import Module, { syncBuiltinESMExports } from 'node:module';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { toolActivity } from '../../../base/node/tool-activity.js';
-import { isYaml } from '../files/files.js';
+import { isCodeFile, isYaml } from '../files/files.js';
 import { importedFiles } from './imported-files.js';
 import { COMPILE_CACHE } from './compile-cache.js';
 import { agree, DETAIL, fingerprint, portableName, type FileReads } from './file-reads.js';
-import { isCode } from './load.js';
 import { PACKAGE_ROOT } from '../../../base/node/package-root.js';
 
 /** The functions of `fs` that examine the path in their first argument. Streams call `open`. */
@@ -52,7 +51,7 @@ export class ReadRecorder {
 
   /** Starts a job. Nothing is recorded unless one of its targets is a file. */
   begin(targets: readonly string[]): void {
-    const files = targets.filter((target) => isYaml(target) || isCode(target));
+    const files = targets.filter((target) => isYaml(target) || isCodeFile(target));
     this.record = undefined;
     if (files.length === 0) return;
     if (!this.isInstalled) this.install();

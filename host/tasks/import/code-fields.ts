@@ -7,9 +7,8 @@ import { exportsOfKind, isScenario } from '../../../harness/exported-scenarios.j
 import { isProtocol } from '../../../harness/schema/is-protocol.js';
 import { relativePath } from '../../../base/node/native-paths.js';
 import { catalogue } from '../../../scenarios/index.js';
-import { isYaml, readText } from '../../input/files/files.js';
+import { isCodeFile, isYaml, readText } from '../../input/files/files.js';
 import { loadExports } from '../../input/loading/load-code.js';
-import { isCode } from '../../input/loading/load.js';
 
 type Check = ScenarioInput['check'];
 
@@ -30,7 +29,7 @@ export async function codeFields(base: Scenario, name: string, check: Check, out
   if (isYaml(name)) return fieldsForYaml(base, name, check, moved);
   const field = fieldWithCode(check);
   const isBuiltIn = catalogue.some(({ protocol }) => protocol === base.protocol);
-  if (!isCode(name)) {
+  if (!isCodeFile(name)) {
     if (field === undefined) return { check };
     throw new UsageError('option', `a YAML scenario cannot refer to the code in the check of ${name}`);
   }
@@ -56,7 +55,7 @@ export async function codeFields(base: Scenario, name: string, check: Check, out
 function fieldsForYaml(base: Scenario, name: string, given: Check, moved: (file: string) => string): object {
   const { protocol, ...fields } = parse(readText(name)) as Record<string, unknown>;
   const check = fieldWithCode(given) === undefined ? given : { ...given, ...movedFilesOfCheck(fields['check'], moved) };
-  if (typeof protocol === 'string') return { protocol: isCode(protocol) ? moved(protocol) : protocol, check };
+  if (typeof protocol === 'string') return { protocol: isCodeFile(protocol) ? moved(protocol) : protocol, check };
   // Programs and parts name files in many fields, which are copied as they are.
   if (moved('.') !== '')
     throw new UsageError('option', `--out must be in the folder of ${name}, to which its paths are relative`);

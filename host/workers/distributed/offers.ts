@@ -3,7 +3,7 @@ import { isAbsolute, relative, sep } from 'node:path';
 import { UsageError } from '../../../base/errors.js';
 import { VERSION } from '../../../harness/version.js';
 import { buildId } from '../../input/loading/build-id.js';
-import { isCode } from '../../input/loading/load.js';
+import { isCodeFile } from '../../input/files/files.js';
 import { programFiles } from '../../input/loading/program-files.js';
 import type { Executor } from '../pool/executor.js';
 import { decode } from './encoding.js';
@@ -81,7 +81,7 @@ function checkAllowed(file: string, allowed: readonly string[]): void {
   if (real === undefined || !allowed.some((path) => contains(path, real)))
     throw refusal(`${file} is not among the worker's files`);
   // Loading a file executes it, so a script that is merely in the same folder must not be loaded.
-  if (isCode(file) && !allowed.includes(real) && !new Sources({ files: [file], protocols: [] }).importsSplitbrain)
+  if (isCodeFile(file) && !allowed.includes(real) && !new Sources({ files: [file], protocols: [] }).importsSplitbrain)
     throw refusal(`${file} does not import splitbrain, so it is not a scenario`);
 }
 

@@ -3,8 +3,7 @@ import { z } from 'zod';
 import { FRONT_PARTS } from '../../../scenarios/shared/front-parts.js';
 import { count } from '../../../analysis/report/json/fields.js';
 import { eventPattern } from '../../../harness/schema/property-schema.js';
-import { isScript, isYaml, shown } from '../../input/files/files.js';
-import { isCode } from '../../input/loading/load.js';
+import { isCodeFile, isScript, isYaml, shown } from '../../input/files/files.js';
 import type { Job } from '../pool/jobs.js';
 import { settingFiles, withMovedFiles } from '../../../harness/protocol-settings.js';
 
@@ -113,7 +112,7 @@ export interface JobSources {
 }
 
 export function isScenarioFile(target: string): boolean {
-  return isYaml(target) || isCode(target) || isScript(target);
+  return isYaml(target) || isCodeFile(target) || isScript(target);
 }
 
 /** The name of a catalogue scenario has a slash. */

@@ -3,7 +3,7 @@ import { PRINTING } from '../../../base/node/console-methods.js';
 import { testConsole } from '../../../base/node/realm-bridge.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import type { ScenarioRun } from '../../../harness/index.js';
-import { isCode } from '../../input/loading/load.js';
+import { isCodeFile } from '../../input/files/files.js';
 import type { Violation } from '../../../engine/index.js';
 import { keepingViolation } from '../../../harness/verdict/decide.js';
 
@@ -16,7 +16,7 @@ import { keepingViolation } from '../../../harness/verdict/decide.js';
  */
 export function executionModeNote(recorded: ScenarioRun, runDirect: () => ScenarioRun): string[] {
   const { file = '', protocol } = recorded.scenario;
-  if (!isCode(file) || !nodeKindOf(protocol).canCopyState) return [];
+  if (!isCodeFile(file) || !nodeKindOf(protocol).canCopyState) return [];
   const direct = silently(runDirect);
   if (direct.result.digest === recorded.result.digest) return [];
   const [violation] = direct.violations;

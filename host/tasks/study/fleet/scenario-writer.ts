@@ -10,9 +10,8 @@ import { configurationText } from '../../../../analysis/report/html/configuratio
 import { onOneLine } from '../../../../analysis/report/text/record-screen.js';
 import { relativePath } from '../../../../base/node/native-paths.js';
 import { catalogue } from '../../../../scenarios/index.js';
-import { shown } from '../../../input/files/files.js';
+import { isCodeFile, shown } from '../../../input/files/files.js';
 import { writeOutput } from '../../../output/write-output.js';
-import { isCode } from '../../../input/loading/load.js';
 import type { Deployment } from './deployment.js';
 import { clientsOf, locatedClients, nodeName, placedScenario } from './placed-scenario.js';
 import type { ProtocolTraits } from './protocol-traits.js';
@@ -142,9 +141,9 @@ export class ScenarioWriter {
     const { protocol, options, check: written } = plan.protocol;
     const moved = (file: string): string => relativePath(this.folder, resolve(this.studyFile, '..', file));
     const check = written && { ...written, ...movedFilesOfCheck(written, moved) };
-    const usual = check ?? (isCode(protocol) ? undefined : usualCheck(protocol));
+    const usual = check ?? (isCodeFile(protocol) ? undefined : usualCheck(protocol));
     const own = {
-      protocol: isCode(protocol) ? moved(protocol) : protocol,
+      protocol: isCodeFile(protocol) ? moved(protocol) : protocol,
       check: usual && { ...usual, ...(traits?.lacksSessions === true && { sessions: false }) },
     };
     const files = plan.fleet.trace.file?.map((file) => basename(file));

@@ -1,4 +1,3 @@
-import { hiddenField } from '../../base/hidden-field.js';
 import { viewOf, type ViewedHistory } from '../../checkers/history/history-view.js';
 import type { Signature } from '../../checkers/history/signature.js';
 import type { Doubt } from '../../checkers/history/view-doubts.js';
@@ -13,7 +12,7 @@ interface Reading {
 }
 
 /** The verdict, the limits and the corruptions of a run all need one view. A history that is still growing gets a new one. */
-const views = hiddenField<
+const views = new WeakMap<
   History,
   { readonly reading: Reading; readonly length: number; readonly view: ViewedHistory }
 >();

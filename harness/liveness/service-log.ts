@@ -1,4 +1,3 @@
-import { hiddenField } from '../../base/hidden-field.js';
 import { getOrInsert } from '../../base/maps.js';
 import type { History, HistoryEvent, Micros, RunResult } from '../../engine/index.js';
 import { keyTextsOf } from './key-texts.js';
@@ -65,10 +64,13 @@ export class ServiceLog {
   private readonly newRecord = (): ServiceRecord => new ServiceRecord(this.from);
 }
 
-const logs = hiddenField<History, ServiceLog>();
+const logs = new WeakMap<History, ServiceLog>();
 
 /** Returns the log of a run's workload, which the checks of liveness share and must not extend. */
 export function serviceLogOf({ history, recovery }: Pick<RunResult, 'history' | 'recovery'>, from: Micros): ServiceLog {
   const known = logs.get(history);
-  return known?.from === from ? known : logs.set(history, new ServiceLog(history, from, recovery?.servedRetries));
+  if (known?.from === from) return known;
+  const log = new ServiceLog(history, from, recovery?.servedRetries);
+  logs.set(history, log);
+  return log;
 }

@@ -55,8 +55,10 @@ const GROWTH_BY_HALF_MAX = 1 << 16;
 
 /** Each event takes four words: kind and subject, node, peer, and message number. */
 const WORDS = 4;
-const KIND_BITS = 3;
-const KIND_MASK = (1 << KIND_BITS) - 1;
+const KIND_MASK = 0b0111;
+/** Set in a delivery whose body nothing else in the network refers to. */
+const UNSHARED = 0b1000;
+const SUBJECT_SHIFT = 4;
 
 const NO_PLACE = -1;
 
@@ -97,7 +99,7 @@ export class PendingEvents {
 
   /** Returns the type of a message, or the slot of a timer. */
   subjectOf(at: PendingIndex): number {
-    return this.words[at * WORDS]! >> KIND_BITS;
+    return this.words[at * WORDS]! >> SUBJECT_SHIFT;
   }
 
   nodeOf(at: PendingIndex): Endpoint {
@@ -153,13 +155,25 @@ export class PendingEvents {
     this.free = words[at * WORDS]!;
     this.body[at] = body;
     const first = at * WORDS;
-    words[first] = (subject << KIND_BITS) | kind;
+    words[first] = (subject << SUBJECT_SHIFT) | kind;
     words[first + 1] = node;
     words[first + 2] = peer;
     words[first + 3] = message;
     if (this.cause !== null) this.cause[at] = cause;
     if (this.epoch !== null || epoch !== 0) this.setEpoch(at, epoch);
     return at;
+  }
+
+  isUnshared(at: PendingIndex): boolean {
+    return (this.words[at * WORDS]! & UNSHARED) !== 0;
+  }
+
+  markUnshared(at: PendingIndex): void {
+    this.words[at * WORDS]! |= UNSHARED;
+  }
+
+  markShared(at: PendingIndex): void {
+    this.words[at * WORDS]! &= ~UNSHARED;
   }
 
   setEpoch(at: PendingIndex, epoch: number): void {
@@ -181,7 +195,7 @@ export class PendingEvents {
       this.body[at],
     );
     if (this.ordinal !== null) this.setOrdinal(moved, this.ordinalOf(at));
-    this.words[at * WORDS] = (CALL.nothing << KIND_BITS) | PENDING.call;
+    this.words[at * WORDS] = (CALL.nothing << SUBJECT_SHIFT) | PENDING.call;
     this.body[at] = doNothing;
     return moved;
   }

@@ -91,10 +91,18 @@ export class MessageReceiver {
     if (cpus !== null && this.passToCpu(entry, to)) return;
     const from = pending.peerOf(entry);
     const message = pending.messageOf(entry);
+    const isOwn = pending.isUnshared(entry) && !this.isCall(body, from);
     const event = this.recordArrival(entry, from, to, type);
     if (from >= nodes.count) fates?.arrived((body as unknown as AnyRequest).ref, to, event);
     else fates?.routes.delivered(message, to, event);
-    this.steps.run(to, event, handler, body, from < nodes.count ? nodes.identities[from] : this.clientName(from), type);
+    const sender = from < nodes.count ? nodes.identities[from] : this.clientName(from);
+    this.steps.run(to, event, handler, body, sender, type, isOwn);
+  }
+
+  /** The attempts of a call between parts share their arguments, which the history of the part keeps too. */
+  private isCall(body: Plain, from: Endpoint): boolean {
+    const { calls, nodes } = this.kernel;
+    return calls !== null && from < nodes.count && !('type' in (body as object));
   }
 
   private handleUnknownType(entry: PendingIndex, to: Endpoint, type: InternedString): void {

@@ -9,13 +9,11 @@ import { LinkQueues } from './link-queues.js';
 import { HELD, SLOW_PATH } from './network.js';
 import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
+import { NONE } from '../trace/log.js';
 import { LOST_WHEN, type MessageIds } from '../events/recorder.js';
 
 /** The latency of every message in the set-up phase, in which migrations may need thousands of round trips. */
 const SETUP_LATENCY: Micros = 20;
-
-/** A smaller message is copied for each receiver, which costs less than finding out whether it has several. */
-const LARGE_BYTES = 128;
 
 /** A special epoch value for a corrupted message that the receiver's checksum will reject. */
 export const CHECKSUM = -1;
@@ -53,9 +51,9 @@ export class MessageSender {
   /** The time at which the latest handler of each slow node ends. Null until a node is slow. */
   private departures: Map<Endpoint, Micros> | null = null;
 
-  /** The large bodies that only one delivery refers to. The sends of one body are always consecutive. */
-  private readonly unsharedBodies = new WeakSet<object>();
+  /** The sends of one body are always consecutive, so only the latest one can turn out to be shared. */
   private latestBody: Plain;
+  private latestEntry: PendingIndex = NONE;
 
   constructor(protected readonly kernel: Kernel) {
     this.queues = new LinkQueues(kernel);
@@ -66,16 +64,6 @@ export class MessageSender {
   watch(onScheduled: (entry: PendingIndex, time: Micros) => void): void {
     this.sent ??= new Map();
     this.onScheduled = onScheduled;
-  }
-
-  /**
-   * True if a handler's input is a large message to which nothing else refers, so that the handler needs no copy. That saves
-   * a tenth of the time if messages are large. A request or a result has no `type`, and the history keeps its contents.
-   */
-  isUnshared(input: object): boolean {
-    const { recorder, valueStates, os } = this.kernel;
-    const isKept = recorder.showsMessages || valueStates || os !== null || this.sent !== null;
-    return !isKept && this.unsharedBodies.has(input) && 'type' in input;
   }
 
   /** Makes the latency of a node's further messages begin no earlier than this time. */
@@ -113,8 +101,7 @@ export class MessageSender {
     if (this.updateRules !== null) this.updateRules();
     const ordinal = this.sent === null ? 0 : this.count(from, to, type);
     const message = ++this.messages;
-    if (bytes >= LARGE_BYTES) this.noteLarge(body as object);
-    this.latestBody = body;
+    const isShared = this.isRepeated(body);
     if (kernel.os !== null) kernel.os.latestMessage = body;
     const sent = kernel.recorder.recordSend(from, to, type, message, cause, body, taped);
     kernel.fates?.routes.sent(cause, message, to);
@@ -126,15 +113,32 @@ export class MessageSender {
     const departure = this.departures === null ? kernel.now : this.departureOf(from);
     const latency =
       kernel.now < kernel.setupEnd ? SETUP_LATENCY : kernel.network.offer(from, to, type, bytes, departure);
-    if (latency === SLOW_PATH) return this.sendThroughFaults({ from, to, type, message, ordinal }, sent, body, bytes);
+    if (latency === SLOW_PATH)
+      return this.sendThroughFaults({ from, to, type, message, ordinal }, sent, body, bytes, isShared);
     const arrival = from === to ? Math.max(departure, kernel.held.arrivalOfOwnMessage(from)) : departure + latency;
-    if (ordinal !== 0) return this.deliverAt(arrival, { from, to, type, message, ordinal }, sent, 0, body);
-    kernel.queue.push(arrival, kernel.pending.add(PENDING.deliver, to, from, type, message, sent, 0, body));
+    if (ordinal !== 0) return void this.deliverAt(arrival, { from, to, type, message, ordinal }, sent, 0, body);
+    const entry = kernel.pending.add(PENDING.deliver, to, from, type, message, sent, 0, body);
+    kernel.queue.push(arrival, entry);
+    if (!isShared) this.handOver(entry);
   }
 
-  private noteLarge(body: object): void {
-    if (body === this.latestBody) this.unsharedBodies.delete(body);
-    else this.unsharedBodies.add(body);
+  /** Returns true if the previous message had the same body, as in a broadcast. Its delivery is then shared too. */
+  private isRepeated(body: Plain): boolean {
+    if (body !== this.latestBody) {
+      this.latestBody = body;
+      return false;
+    }
+    const { pending } = this.kernel;
+    if (this.latestEntry !== NONE && pending.body[this.latestEntry] === body) pending.markShared(this.latestEntry);
+    return true;
+  }
+
+  /** Lets the receiver keep the body without a copy. An observer, a snapshot or a program's host could still read it. */
+  private handOver(entry: PendingIndex): void {
+    const { pending, recorder, valueStates, os } = this.kernel;
+    if (recorder.showsMessages || valueStates || os !== null || this.sent !== null) return;
+    pending.markUnshared(entry);
+    this.latestEntry = entry;
   }
 
   /**
@@ -156,7 +160,7 @@ export class MessageSender {
   }
 
   /** The slow path, for a message that is lost, corrupted, held, duplicated or sent over a connection. */
-  private sendThroughFaults(ids: SentMessage, cause: EventId, body: Plain, bytes: number): void {
+  private sendThroughFaults(ids: SentMessage, cause: EventId, body: Plain, bytes: number, isShared: boolean): void {
     const { network, recorder, os } = this.kernel;
     this.noteTransmission(ids);
     if (network.lost !== null) return this.drop(ids, cause, body, network.lost);
@@ -173,8 +177,9 @@ export class MessageSender {
       this.held.push({ ids, cause, epoch, body: content, bytes });
       return;
     }
-    this.deliverAt(arrival, ids, cause, epoch, content);
+    const entry = this.deliverAt(arrival, ids, cause, epoch, content);
     if (secondArrival >= 0) this.deliverCopyAt(secondArrival, ids, cause, epoch, content);
+    else if (!isShared) this.handOver(entry);
   }
 
   private noteTransmission({ from, to, type, message }: MessageIds): void {
@@ -185,7 +190,6 @@ export class MessageSender {
   }
 
   private deliverCopyAt(time: Micros, ids: SentMessage, cause: EventId, epoch: number, body: Plain): void {
-    this.unsharedBodies.delete(body as object);
     this.kernel.recorder.recordDuplicate(ids, cause);
     this.deliverAt(time, ids, cause, epoch, body);
   }
@@ -193,6 +197,7 @@ export class MessageSender {
   /** Duplicates a message in flight. */
   double(entry: PendingIndex, time: Micros): void {
     const { pending } = this.kernel;
+    pending.markShared(entry);
     const ids = {
       from: pending.peerOf(entry),
       to: pending.nodeOf(entry),
@@ -209,13 +214,14 @@ export class MessageSender {
     cause: EventId,
     epoch: number,
     body: Plain,
-  ): void {
+  ): PendingIndex {
     const { pending, queue } = this.kernel;
     const entry = pending.add(PENDING.deliver, to, from, type, message, cause, epoch, body);
     queue.push(time, entry);
-    if (ordinal === 0) return;
+    if (ordinal === 0) return entry;
     pending.setOrdinal(entry, ordinal);
     this.onScheduled?.(entry, time);
+    return entry;
   }
 
   private count(from: Endpoint, to: Endpoint, type: InternedString): number {

@@ -70,12 +70,21 @@ export class StepRunner {
   /**
    * Runs one handler on a node, as one step.
    * @param name the handler's name, encoded as for `HandlerLog.began`
+   * @param isOwn true if nothing else refers to `first`, so that the handler needs no copy of it
    */
-  run(node: number, event: number, handler: AnyHandler, first: unknown, second: unknown, name: number): void {
+  run(
+    node: number,
+    event: number,
+    handler: AnyHandler,
+    first: unknown,
+    second: unknown,
+    name: number,
+    isOwn = false,
+  ): void {
     const { drafts } = this.kernel;
     if (drafts) extendStructuredClone();
     try {
-      this.takeStep(node, event, handler, first, second, name);
+      this.takeStep(node, event, handler, isOwn ? first : inputOf(first, name), ownCopy(second), name);
     } finally {
       if (drafts) restoreStructuredClone();
       // The invariants can hang too, so they count as part of the step. An observer may end the run by throwing.
@@ -100,7 +109,7 @@ export class StepRunner {
     this.hooks.beforeStep(node);
     this.begin(node);
     try {
-      const returned = called(this.step, this.inputOf(first, name), ownCopy(second));
+      const returned = called(this.step, first, second);
       if (returned !== undefined) this.rejectReturnValue(returned, node, name);
       this.end(node, event);
     } catch (error) {
@@ -110,13 +119,6 @@ export class StepRunner {
     kernel.current = 0;
     // This call is outside the `try`, because an error in a hook is an engine bug and not a violation by the protocol.
     this.hooks.afterStep(node, event);
-  }
-
-  /** @param name negative for a timer, and otherwise the type of the message, if the input is one */
-  private inputOf(input: unknown, name: number): unknown {
-    const isMessage = name >= 0 && isObject(input) && input.constructor === Object;
-    if (!isMessage) return ownCopy(input);
-    return this.sender.isUnshared(input) ? input : ownMessage(input, name);
   }
 
   private intercepted(handler: AnyHandler, node: number, event: number, name: number): AnyHandler {
@@ -324,6 +326,12 @@ export class StepRunner {
       // The draft cannot be finished. The caller reports the original error.
     }
   }
+}
+
+/** @param name negative for a timer, and otherwise the type of the message, if the input is one */
+function inputOf(input: unknown, name: number): unknown {
+  const isMessage = name >= 0 && isObject(input) && input.constructor === Object;
+  return isMessage ? ownMessage(input, name) : ownCopy(input);
 }
 
 function nothing(): void {

@@ -40,13 +40,17 @@ describe('shared memory', () => {
   it.each(MODES)('the history keeps the arguments that a handler modifies, in %s mode', (executionMode) => {
     const protocol = probe({ onRequest: { ask: (node, { ref, args }) => node.reply(ref, args.list.push(2)) } });
     const script = [{ at: 0, client: 'c1', request: 'ask', args: { list: [1] }, target: 'n1' }];
-    const { history } = runQuiet({ protocol, executionMode, script });
-    expect(history).toMatchObject([{ args: { list: [1] } }, { reply: 2 }]);
+    for (const trace of ['events', 'off'] as const) {
+      const { history } = runQuiet({ protocol, executionMode, script, trace });
+      expect(history).toMatchObject([{ args: { list: [1] } }, { reply: 2 }]);
+    }
   });
 
   it.each([
     ['a duplicate', { duplicate: 1 }, ['n1']],
     ['a message that is sent to two nodes', {}, ['n1', 'n3']],
+    ['a message whose first link is simple', { links: [{ to: 'n3', bandwidth: 1e6 }] }, ['n1', 'n3']],
+    ['a message whose second link is simple', { links: [{ to: 'n1', bandwidth: 1e9 }] }, ['n1', 'n3']],
     ['a corrupted message that is sent to two nodes', { corrupt: 1, corruptionNoticed: false }, ['n1', 'n3']],
   ])('%s is intact after its first receiver has modified it, in a run without a trace', (_, network, receivers) => {
     const lengths: number[] = [];

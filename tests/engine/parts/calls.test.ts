@@ -77,6 +77,22 @@ function run(parts, calls, more = {}) {
 const endings = ({ history }) => history.filter(({ type }) => type !== 'invoke').map(({ type }) => type);
 
 describe('a call', () => {
+  it('has its own arguments in each attempt, in a run without a trace', () => {
+    const lengths = [];
+    const modifying = defineProtocol({
+      name: 'modifying',
+      onRequest: {
+        echo(node, { ref, args }) {
+          lengths.push(args.push('seen'));
+          if (lengths.length === 1) node.redirect(ref, node.id);
+          else node.reply(ref, null);
+        },
+      },
+    });
+    run({ ...ONE, db: { protocol: modifying } }, [{ args: [] }], { trace: 'off' });
+    expect(lengths).toEqual([1, 1]);
+  });
+
   it('has one of three outcomes, which a proxy passes on to its client', () => {
     const ran = run(ONE, [{}, { request: 'refuse' }, { request: 'ignore', timeout: ms(50) }]);
     expect(ran.results).toMatchObject([

@@ -191,11 +191,14 @@ export class ContentWalker {
     const built: Record<string, Plain> | null = copying && !isCloned ? {} : null;
     const shape = keyCacheAt(site);
     const begin = tape === null ? 0 : tape.beginObject();
-    let keys = 0;
+    // With `for…in` and `fields[key]`, V8 can deoptimize this recursive method hundreds of times in a campaign.
+    const keys = Object.keys(fields);
+    const items = Object.values(fields);
     let bytes = 0;
-    for (const key in fields) {
-      const known = shape.key(keys++, key);
-      const item = fields[key];
+    for (let i = 0; i < keys.length; i++) {
+      const key = keys[i]!;
+      const known = shape.key(i, key);
+      const item = items[i];
       if (typeof item === 'number' && (item | 0) === item) {
         bytes += 9;
         digest.pair(known.hash, item);
@@ -222,8 +225,8 @@ export class ContentWalker {
       else if (walked !== item) put(fields as Record<string, Plain>, key, walked);
     }
     this.bytes += bytes;
-    digest.pair(TAG_OBJECT, keys);
-    if (tape !== null) tape.endObject(begin, keys);
+    digest.pair(TAG_OBJECT, keys.length);
+    if (tape !== null) tape.endObject(begin, keys.length);
     return built ?? (fields as Plain);
   }
 

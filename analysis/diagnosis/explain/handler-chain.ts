@@ -23,7 +23,7 @@ export async function handlerChain(
   const trace = run.result.trace!;
   const outcome = outcomeOf(run);
   const { isLiveness } = outcome;
-  const needed = isLiveness ? null : await neededMessages(scenario, repro, run, options);
+  const needed = isLiveness || trace.length >= LONG ? null : await neededMessages(scenario, repro, run, options);
   const isThin = (needed?.size ?? 0) < NEEDED_MIN && last < LONG;
   const whole = isThin ? detailedLinks(run, allEvents(trace, last)) : [];
   if (whole.length > 0 && (whole.length <= DETAILED_MAX || arrivalsOf(run).length === 0)) return whole;
@@ -142,7 +142,7 @@ const FEW = 16;
 const NEEDED_MIN = 3;
 const DETAILED_MAX = 19;
 const LOSSES_MAX = 8;
-/** A run with at least this many events is too long to describe in full. */
+/** A run with at least this many events is too long to describe in full, or to repeat hundreds of times. */
 const LONG = 10_000;
 
 function markedSteps(trace: TraceLog): Set<number> {

@@ -42,6 +42,14 @@ const FURTHER_SEARCHES = {
 };
 export type FurtherSearch = keyof typeof FURTHER_SEARCHES;
 
+/** The reasons why a search has not finished. */
+const SEARCH_LIMITS = {
+  interruption: 'interrupted before these searches had finished',
+  budget: '--full has a larger budget for these searches',
+  fullBudget: 'the run is too long for these searches, unless `splitbrain shrink` shortens it',
+};
+type SearchLimit = keyof typeof SEARCH_LIMITS;
+
 /** The parts of an explanation that are known before the further searches. Its chain may still be empty. */
 export type KeyStory = Omit<Explanation, 'sufficient' | 'needed' | 'turning' | 'turned' | 'mistake'>;
 
@@ -102,13 +110,10 @@ function chainLines(chain: readonly ChainLink[], terminal: Terminal): string[] {
 }
 
 /** Names the searches that a limit or Ctrl-C has prevented or cut short. */
-export function leftOutLines(searches: readonly FurtherSearch[], isInterrupted: boolean, terminal: Terminal): string[] {
+export function leftOutLines(searches: readonly FurtherSearch[], limit: SearchLimit, terminal: Terminal): string[] {
   if (searches.length === 0) return [];
   const names = searches.map((search) => FURTHER_SEARCHES[search]).join(', ');
-  const text = isInterrupted
-    ? `interrupted before these searches had finished: ${names}`
-    : `only --full finishes these searches: ${names}`;
-  return sections(terminal, { 'left out': paragraph(text, 4, terminal) });
+  return sections(terminal, { 'left out': paragraph(`${SEARCH_LIMITS[limit]}: ${names}`, 4, terminal) });
 }
 
 /** Formats each section that has any lines, after an empty line. */

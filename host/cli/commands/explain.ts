@@ -38,7 +38,7 @@ export function addExplain(program: Command, context: CommandContext, done: (cod
     )
     .argument('[repro]', 'a repro file or a script (default: the latest failure)')
     .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
-    .option('--full', 'also print the full causal chain, and take as long as the explanation needs')
+    .option('--full', 'also print the full causal chain, and give each search a larger budget')
     .option('--html <file>', 'write the explanation as an HTML page that includes the repro')
     .addOption(new Option('--mermaid', 'print a Mermaid sequence diagram, e.g. for a bug report').conflicts('json'))
     .option('--json', 'print the result as JSON')
@@ -107,7 +107,8 @@ async function explain(file: string, flags: ExplainFlags, context: CommandContex
     const page = explainPage(explanation, repro, (source) => hrefFrom(html, source));
     writeOutput(html, [secretMask(repro.settings)(page)], { kind: 'explanation' });
   }
-  const leftOut = leftOutLines(unfinished, context.signal.aborted, terminal);
+  const budget = isFull ? 'fullBudget' : 'budget';
+  const leftOut = leftOutLines(unfinished, context.signal.aborted ? 'interruption' : budget, terminal);
   if (isText) {
     const files = [...(html === undefined ? [] : [label('wrote', html, terminal)]), ...saved];
     const wrote = files.length === 0 ? [] : ['', ...files];

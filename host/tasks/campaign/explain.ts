@@ -6,6 +6,7 @@ import { turningPoint } from '../../../analysis/diagnosis/explain/turning-point.
 import { DETERMINISM } from '../../../analysis/diagnosis/repro/determinism.js';
 import type { CausalChain, Needed, Repro, SufficientSet } from '../../../analysis/diagnosis/index.js';
 import type { ShrinkOutcome } from '../../../analysis/diagnosis/shrink/outcome.js';
+import { workOf } from '../../../analysis/diagnosis/shrink/work-budget.js';
 import { isStallProperty } from '../../../harness/wording/warning.js';
 import type { FurtherSearch, KeyStory } from '../../../analysis/report/text/explain-screen.js';
 import { checkArgument, rules } from '../check-options.js';
@@ -21,12 +22,14 @@ export const QUICK_EVENTS = 300;
 
 /** Without `--full`, a longer run gets no turning point, because its 1,000 reruns would take more than a few seconds. */
 const TURNING_EVENTS_MAX = 2_000;
+/** A turning point has no partial result, so its search begins only if the budget covers this many runs. */
+const TURNING_RUNS = 1_200;
 
 /** Without `--full`, the effect of a planted bug is not sought in a longer run, because it comes with the causal chain. */
 const MISTAKE_EVENTS_MAX = 10_000;
 
 interface ExplainRequest {
-  /** True to let every search run to its end. */
+  /** True to give every search its larger budget. */
   readonly isFull?: boolean;
   /** False if the causal chain is needed only in place of missing key steps. Default: true. */
   readonly needsChain?: boolean;
@@ -189,7 +192,8 @@ async function turningOf(
 ): Promise<Pick<Explanation, 'turning' | 'turned'>> {
   const none = { turning: null, turned: null };
   // A stall is a state that lasts, so one event says little about it, and each of its reruns needs a continuation.
-  if (!isFull && (events > turningEventsMax || isStallProperty(repro.property))) {
+  const isWanted = isFull || (events <= turningEventsMax && !isStallProperty(repro.property));
+  if (!isWanted || TURNING_RUNS * workOf({ ...outcome, events }) > searches.budgetOf('turning')) {
     searches.unfinished.add('turning');
     return none;
   }

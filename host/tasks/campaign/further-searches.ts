@@ -18,6 +18,8 @@ const STEPS = {
 
 /** The budget of each search. A turning point has no partial result, so it gets enough for 1,000 short runs. */
 const EVENTS_MAX = { needed: 1_000_000, turning: 3_000_000, sufficient: 1_000_000 };
+/** With `--full`, a search of handlers still ends within about half a minute on one core. */
+const FULL_EVENTS_MAX = { needed: 4_000_000, turning: 6_000_000, sufficient: 4_000_000 };
 /** An event of programs takes about as long as this many events of handlers. */
 const PROGRAM_EVENT_WEIGHT = 10;
 /** The budget is checked between batches, so their size must not depend on the number of workers. */
@@ -34,11 +36,16 @@ export class FurtherSearches {
   readonly unfinished = new Set<FurtherSearch>();
   private isOutOfTime = false;
 
-  /** @param limits undefined to let every search finish. `time` applies only to slow runs of programs. */
+  /** @param limits undefined for the budgets of `--full`. `time` applies only to slow runs of programs. */
   constructor(
     private readonly task: Task,
     private readonly limits?: { readonly time: ReportBudget; readonly hasPrograms: boolean },
   ) {}
+
+  /** Returns the number of events that a search may simulate. */
+  budgetOf(name: keyof typeof EVENTS_MAX): number {
+    return (this.limits === undefined ? FULL_EVENTS_MAX : EVENTS_MAX)[name];
+  }
 
   /** Returns undefined if Ctrl-C leaves the search without a result, or if an earlier search has used up its time. */
   async attempt<Result>(name: FurtherSearch, search: () => Promise<Result>): Promise<Result | undefined> {
@@ -60,14 +67,13 @@ export class FurtherSearches {
     const isSlow = limits?.hasPrograms === true && events > SLOW.events;
     const spent = { runs: 0, events: 0 };
     const isSpent = (): boolean => {
-      if (limits === undefined) return false;
       this.isOutOfTime ||= isSlow && limits.time.isSpent('explaining');
-      return this.isOutOfTime || spent.events >= EVENTS_MAX[name];
+      return this.isOutOfTime || spent.events >= this.budgetOf(name);
     };
     reportStep(task, name);
     return {
       ...host,
-      workers: limits === undefined || isSlow ? task.workers : BATCH_RUNS,
+      workers: isSlow ? task.workers : BATCH_RUNS,
       stopped: () => {
         if (host.stopped() || isSpent()) this.unfinished.add(name);
         return this.unfinished.has(name);

@@ -21,7 +21,7 @@ it('prints the key steps of a stall first, and seeks its turning point only with
   const options = { interruptAt: /finding the turning point/ };
   const brief = await place.run(['explain'], options);
   expect(brief.status).toBe(0);
-  expect(brief.stdout).toMatch(/left out\n +only --full finishes these searches: the turning point \([^)]+\)\n$/);
+  expect(brief.stdout).toMatch(/left out\n +--full has a larger budget for these searches: the turning point \([^)]+\)\n$/);
 
   const full = await place.run(['explain', '--full'], options);
   expect(full.status).toBe(130);
@@ -30,18 +30,35 @@ it('prints the key steps of a stall first, and seeks its turning point only with
   );
 });
 
+it('does not begin to seek the turning point of a long run, even with --full', async () => {
+  const source = toyScenario({
+    more: 'onRequest: { read() {} },',
+    world: `progress: '3s', clients: { count: 3, timeout: '5ms', operations: [{ request: 'read', args: {} }] }`,
+  }).replace(/until: '\w+'/, "until: '8s'");
+  await place.run(['run', place.write('long.ts', source)]);
+  await place.run(['shrink', '--runs', '3', '--json']);
+
+  const { status, stdout } = await place.run(['explain', '--full'], { interruptAt: /finding the turning point/ });
+  expect(status).toBe(0);
+  expect(stdout).toMatch(/left out\n +the run is too long for these searches[^]*the turning\s+point/);
+});
+
 const faults = Array.from({ length: 40 }, (_, at) => ({ do: 'crash', target: 'n1', at }));
 const repro = { seed: '1', plan: { until: 100, faults, clocks: { offsetMax: 0, driftPpmMax: 0 } } } as unknown as Repro;
 
 /** Returns searches in which every run is short, but has a long continuation. Only the whole plan fails. */
 function searchesOn(workers: number, limits = { time: new ReportBudget(), hasPrograms: false }): FurtherSearches {
+  return new FurtherSearches(taskOn(workers), limits);
+}
+
+function taskOn(workers: number): Task {
   const submit = async ({ repros }: { readonly repros: readonly Repro[] }) =>
     repros.map(({ plan }) => {
       const cause = plan?.faults?.length === faults.length ? 'stuck' : null;
       return { ...NO_FAILURE, cause, events: 100, laterEvents: 100_000 };
     });
   const task = { executor: { submit }, workers, signal: new AbortController().signal, progress() {} };
-  return new FurtherSearches(task as unknown as Task, limits);
+  return task as unknown as Task;
 }
 
 it.each([1, 3])('counts continuations, and stops at the same run with %i workers', async (workers) => {
@@ -49,6 +66,15 @@ it.each([1, 3])('counts continuations, and stops at the same run with %i workers
   const { untested } = await neededParts(repro, 'stuck', searches.hostFor('needed', 100));
   // The tenth run uses up the budget, and is in the second batch of eight.
   expect(untested).toBe(faults.length - 16);
+  expect([...searches.unfinished]).toEqual(['needed']);
+});
+
+it.each([1, 3])('has a larger budget with --full, but still has one, with %i workers', async (workers) => {
+  const longer = { ...repro, plan: { ...repro.plan, faults: [...faults, ...faults] } } as Repro;
+  const searches = new FurtherSearches(taskOn(workers));
+  const { untested } = await neededParts(longer, 'stuck', searches.hostFor('needed', 100));
+  // Each run costs 100,600 of the 4,000,000 events.
+  expect(untested).toBe(2 * faults.length - 40);
   expect([...searches.unfinished]).toEqual(['needed']);
 });
 

@@ -3,7 +3,7 @@ import { isObject } from '../../../../base/objects.js';
 import { plainEquals, type Plain } from '../../../../engine/index.js';
 import { formatPath, valueAt } from '../../../../engine/trace/changes.js';
 import type { Path } from '../data-flow/state-reads.js';
-import { handlerKey, type RunRecord, type Step } from '../record/run-record.js';
+import type { RunRecord, Step } from '../record/run-record.js';
 import { abridgeValue } from '../story/abridge.js';
 import { crashBefore, focusOn, hasDiskFaultBefore, unsyncedPromise } from '../value/unsynced-promise.js';
 import { isEmpty, isTimestamp } from '../words.js';
@@ -11,42 +11,27 @@ import { acknowledgementOf, contains } from './client-writes.js';
 import { occasionOf, suspectAt, type ProvenFact } from './proven-fact.js';
 
 const VALUE_LENGTH = 36;
-const REMOVALS_MAX = 2;
 const STEPS_MAX = 12;
 
-/** Finds the values whose loss led to the failure, and where each was written, copied and acknowledged. */
+/** Finds the durable values that a restart has lost, and where each was written, copied and acknowledged. */
 export function lostValues(record: RunRecord): ProvenFact[] {
-  return [...record.causes].slice(0, STEPS_MAX).flatMap(([step, paths]) => {
-    const path = paths.map(wholeEntry).find((written) => isLoss(step, written) && !isRoutine(step, written, record));
-    return path === undefined ? [] : (lifeOf(record, step, path) ?? []);
+  const restarts = [...record.causes].slice(0, STEPS_MAX).filter(([{ event }]) => event.kind === 'start');
+  return restarts.flatMap(([restart, paths]) => {
+    const path = paths.map(wholeEntry).find((written) => isLoss(restart, written));
+    return path === undefined ? [] : (lifeOf(record, restart, path) ?? []);
   });
 }
 
 /** The trace shows an overwritten entry of a log as changes of its fields. */
 function wholeEntry(path: Path): Path {
-  return isEntry(path.slice(0, 3)) ? path.slice(0, 3) : path;
+  return typeof path[2] === 'number' ? path.slice(0, 3) : path;
 }
 
-function isEntry(path: Path): boolean {
-  return path.length === 3 && typeof path[2] === 'number';
-}
-
-function isLoss({ event, state }: Step, path: Path): boolean {
+function isLoss({ state }: Step, path: Path): boolean {
   const was = valueAt(state.before, path);
   const is = valueAt(state.after, path);
   if (path[0] !== 'durable' || isEmpty(was) || isTimestamp(path)) return false;
-  if (typeof was === 'number' && typeof is === 'number') return is < was;
-  return isEmpty(is) || event.kind === 'start' || isEntry(path);
-}
-
-/** A handler may exist to remove values, as one for acknowledgements empties an outbox. Most of its steps then do. */
-function isRoutine(step: Step, [, field]: Path, { steps }: RunRecord): boolean {
-  if (step.event.kind === 'start') return false;
-  const alike = steps.filter((other) => handlerKey(other) === handlerKey(step));
-  const removing = alike.filter((other) =>
-    other.event.changes?.some(({ path }) => path[1] === field && isLoss(other, wholeEntry(path))),
-  );
-  return removing.length > REMOVALS_MAX || 2 * removing.length > alike.length;
+  return typeof was !== 'number' || typeof is !== 'number' || is < was;
 }
 
 function lifeOf(record: RunRecord, loss: Step, path: Path): ProvenFact | undefined {
@@ -61,8 +46,6 @@ function lifeOf(record: RunRecord, loss: Step, path: Path): ProvenFact | undefin
   // Two nodes may have the same number by coincidence, but hardly the same record.
   const first = isObject(value) ? writes[0]! : own;
   const acknowledgement = acknowledgementOf(first, earlier);
-  // Logs are compacted and finished work is forgotten, so a removal matters only if a client relies on the value.
-  if (loss.event.kind !== 'start' && acknowledgement === undefined) return undefined;
   const stages = [
     stageText('written', first),
     ...(own === first ? [] : [stageText('stored', own)]),
@@ -74,8 +57,7 @@ function lifeOf(record: RunRecord, loss: Step, path: Path): ProvenFact | undefin
     ...[loss, own, first].map(({ event }) => ({ event, path })),
     ...(acknowledgement ? [acknowledgement] : []),
   ];
-  // Outside a restart, the line that removes a value often carries out an earlier wrong decision.
-  if (loss.event.kind !== 'start' || loss.given === undefined) return { witnesses };
+  if (loss.given === undefined) return { witnesses };
   if (holds(loss.given))
     return { witnesses, suspect: suspectAt(record, loss.event, says, { achieves: (state) => !holds(state) }) };
   // The crash has lost the value, so no line of the restart is to blame.

@@ -210,8 +210,8 @@ describe('the key steps of a bug without a switch', () => {
 });
 
 it.each([
-  ['raft-truncates-unconditionally', 18, /truncated log/],
-  ['two-phase-commit-forgets-decision', 16, /: restarts; /],
+  ['raft-truncates-unconditionally', 16, /truncated log/],
+  ['two-phase-commit-forgets-decision', 14, /: restarts; /],
 ])('finds the decisive step of %s in at most %i, without changing the run', async (name, stepsMax, decisive) => {
   const repro = readRepro(readFileSync(new URL(`minima/${name}.yaml`, import.meta.url), 'utf8'), name);
   const scenario = scenarioNamed(repro.scenario) as Scenario;

@@ -21,7 +21,9 @@ it('prints the key steps of a stall first, and seeks its turning point only with
   const options = { interruptAt: /finding the turning point/ };
   const brief = await place.run(['explain'], options);
   expect(brief.status).toBe(0);
-  expect(brief.stdout).toMatch(/left out\n +--full has a larger budget for these searches: the turning point \([^)]+\)\n$/);
+  expect(brief.stdout).toMatch(
+    /left out\n +--full has a larger budget for these searches: the turning point \([^)]+\)\n$/,
+  );
 
   const full = await place.run(['explain', '--full'], options);
   expect(full.status).toBe(130);

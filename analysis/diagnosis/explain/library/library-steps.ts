@@ -119,6 +119,20 @@ export class LibrarySteps {
     return step === undefined || count < 0 ? [] : [step, ...this.withCauses(this.senderOf(step), count - 1)];
   }
 
+  /** True if a step has changed the exposed state, or has written to storage. */
+  hasEffect(step: TraceEvent): boolean {
+    return this.partsOf(step).some(({ changes, statements }) => changes ?? statements);
+  }
+
+  /**
+   * The third rule of a story: returns a step, and the steps whose messages led to it. A library cannot be run again on
+   * an edited message, so the contents of a message are taken to matter if its step has an effect.
+   */
+  withSenders(step: TraceEvent): TraceEvent[] {
+    const sender = this.hasEffect(step) || step.id === this.ownerOf(this.last).id ? this.senderOf(step) : undefined;
+    return sender === undefined ? [step] : [step, ...this.withSenders(sender)];
+  }
+
   private findElections(steps: readonly TraceEvent[]): void {
     const roles = new Map<string | null, Role>();
     for (const { id, node, role } of steps) {

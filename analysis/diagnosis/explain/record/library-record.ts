@@ -23,8 +23,7 @@ const STEPS_MAX = 18;
 const FILLERS_MAX = 10;
 const ELECTIONS_MAX = 3;
 const VOTES_MAX = 3;
-/** A library cannot be run again on an edited message, so a step that a rule asks for always comes with its sender. */
-const SENDERS_MAX = 1;
+const ANSWERS_MAX = 3;
 
 /**
  * Adds to a record what peers that run a protocol library reveal: their elections, their commits and the conditions that
@@ -63,11 +62,13 @@ export function recordLibrary(record: RunRecord, stops: readonly ChainLink[]): R
       ? worthTelling([...owners, ...writesBeforeCrashes(log)], log)
       : neededSteps(failed, log, owners);
     const isTold = (step: TraceEvent): boolean => owners.includes(step) || !isBackground(step.id);
-    const named = ownersOf(required).flatMap((step) => log.withCauses(step, SENDERS_MAX));
-    const needed = worthTelling([...relevant.filter(isTold), ...named], log);
+    const needed = worthTelling([...relevant.filter(isTold), ...ownersOf(required)], log);
     const others = isOfDocuments ? editsAndMerges(log, record.documents!) : fillers(log);
     const all = [...needed, ...others.filter(isTold)];
-    const narrator = new LibraryNarrator(log, all);
+    const narrator = new LibraryNarrator(
+      log,
+      all.flatMap((step) => log.withSenders(step)),
+    );
     const describe = (step: TraceEvent): ChainLink[] => {
       const link = narrator.describe(step);
       const line = lineOf(step.id);
@@ -82,7 +83,10 @@ export function recordLibrary(record: RunRecord, stops: readonly ChainLink[]): R
             .filter(({ event }) => !isBackground(event))
             .map(({ source: _, ...stop }) => linkOf({ ...stop, did: textWithoutBase64(stop.did) })),
       },
-      ...all.map((step, i): Candidate => ({ isEssential: i < needed.length, describe: () => describe(step) })),
+      ...all.map((step, i): Candidate => ({
+        isEssential: i < needed.length,
+        describe: () => worthTelling(log.withSenders(step), log).flatMap(describe),
+      })),
     ];
     return { all: offered };
   };
@@ -127,23 +131,18 @@ function decisiveCommits(steps: LibrarySteps): TraceEvent[] {
 function neededSteps(run: ScenarioRun, steps: LibrarySteps, witnesses: readonly TraceEvent[]): TraceEvent[] {
   const commits = decisiveCommits(steps);
   const endsWithElection = steps.elections.at(-1)?.won === steps.ownerOf(steps.last);
-  const [latest, ...earlier] = steps.elections.toReversed().slice(0, endsWithElection ? 2 : ELECTIONS_MAX);
-  const ofElection = ({ won, candidacy, votes }: Election): TraceEvent[] => [
-    won,
-    ...votes.slice(-VOTES_MAX).flatMap((vote) => steps.withCauses(vote, 1)),
-    ...steps.withCauses(candidacy, 0),
-  ];
+  const elections = steps.elections.toReversed().slice(0, endsWithElection ? 2 : ELECTIONS_MAX);
+  const ofElection = ({ won, votes }: Election): TraceEvent[] => [won, ...votes.slice(-VOTES_MAX)];
   const needed = [
-    ...steps.withCauses(steps.ownerOf(steps.last), 2),
+    steps.ownerOf(steps.last),
     ...witnesses,
     ...operationSteps(run, steps),
     ...writesBeforeCrashes(steps),
-    ...steps.withCauses(commits[0], 2),
-    ...earlier.map(({ won }) => won),
-    ...(latest === undefined ? [] : ofElection(latest)),
-    ...earlier.flatMap(ofElection),
-    ...steps.withCauses(commits[1], 2),
-  ];
+    ...commits.slice(0, 1),
+    ...elections.slice(1).map(({ won }) => won),
+    ...elections.flatMap(ofElection),
+    ...commits.slice(1),
+  ].flatMap((step) => steps.withSenders(step));
   return worthTelling(needed, steps).slice(0, STEPS_MAX);
 }
 
@@ -174,7 +173,7 @@ function isWorthTelling(step: TraceEvent, steps: LibrarySteps): boolean {
   if (steps.hasOwnMark(step)) return true;
   if (kind === 'start' || kind === 'invoke' || name.startsWith('reply:')) return false;
   if (id === steps.last) return true;
-  if (kind === 'timer') return steps.partsOf(step).some(({ changes, statements }) => changes ?? statements);
+  if (kind === 'timer') return steps.hasEffect(step);
   return !steps.sentBy(step).some((sent) => sent.name === 'reply:redirect');
 }
 
@@ -185,8 +184,8 @@ function operationSteps(run: ScenarioRun, steps: LibrarySteps): TraceEvent[] {
     .filter((id) => id <= steps.last)
     .map((id) => steps.ownerOf(id));
   const outcomes = events.filter(({ kind }) => kind === 'ok' || run.violations[0]!.property === 'progress');
-  const causes = outcomes.flatMap(({ cause }) => (cause > 0 ? steps.withCauses(trace.event(cause), 3) : []));
-  return [...outcomes, ...causes.slice(-STEPS_MAX / 2)];
+  const senders = outcomes.flatMap(({ cause }) => (cause > 0 && steps.senderOf(trace.event(cause))) || []);
+  return [...outcomes, ...senders.slice(-ANSWERS_MAX)];
 }
 
 /** Returns the steps whose writes a crash has found pending. */

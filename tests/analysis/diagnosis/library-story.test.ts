@@ -83,6 +83,24 @@ test('a busy step of a library is summarized, and has no base64', async () => {
   );
 });
 
+test('a step that a message has changed comes with its sender, however long the chain is', async () => {
+  const program = `const state = { hops: 0, noise: '' };
+  splitbrain.expose(() => state);
+  setInterval(() => (state.noise += 'x'), 1);
+  if (splitbrain.id === 'n1') setTimeout(() => splitbrain.send('n2', { type: 'Token', hops: 1 }), 10);
+  splitbrain.onMessage(({ hops }, from) => {
+    state.hops = hops;
+    if (hops === 6) process.exit(1);
+    splitbrain.send(from, { type: 'Token', hops: hops + 1 });
+  });`;
+  const setup = { nodes: 2, define: { library: true }, network: { latency: '20ms' }, swarm: {} };
+  const scenario = scenarioOf({ 'adapter.js': program }, setup);
+  const run = await inMacrotask(() => runScenario(scenario, { seed: '1' }));
+  const { keySteps } = await inMacrotask(() => keyFindingsOf(scenario, makeRepro(run, {}), {}));
+  const hops = keySteps.flatMap(({ says }) => /Token \(hops (\d)\)/.exec(says)?.[1] ?? []);
+  expect(hops.map(Number)).toEqual([1, 2, 3, 4, 5, 6]);
+});
+
 test("the Stage aligns a library's applied commands by their indexes", () => {
   const recentlyApplied = [
     { index: 2, command: { key: 'x', value: 1 } },

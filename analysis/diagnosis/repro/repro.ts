@@ -126,13 +126,23 @@ function withoutComments(json: string): string {
   );
 }
 
+/** Returns the problem of JSON that ends inside its outermost object. The YAML parser would report it in YAML's terms. */
+function truncationOf(json: string): [{ line: number; column: number; message: string }] | undefined {
+  const outsideStrings = json.replaceAll(/"(?:[^"\\\n]|\\.)*(?:"|$)/gm, '');
+  if (outsideStrings.split('{').length <= outsideStrings.split('}').length) return undefined;
+  const lines = json.trimEnd().split('\n');
+  const message = 'the JSON ends without its closing }; the file may be truncated';
+  return [{ line: lines.length, column: lines.at(-1)!.length + 1, message }];
+}
+
 /**
  * Parses a repro in JSON or YAML. Times are converted to microseconds.
  * @throws UsageError listing every problem, each with its file, line, column, field, value and what was expected
  */
 export function readRepro(text: string, file: string): Repro {
   const isJson = text.trimStart().startsWith('{');
-  const document = new LocatedDocument(isJson ? withoutComments(text) : text);
+  const source = isJson ? withoutComments(text) : text;
+  const document = new LocatedDocument(source);
   const fail = (
     problems: readonly { readonly line: number; readonly column: number; readonly message: string }[],
   ): never => {
@@ -141,7 +151,7 @@ export function readRepro(text: string, file: string): Repro {
       problems.map(({ line, column, message }) => `${file}:${line}:${column}: ${message}`).join('\n'),
     );
   };
-  if (document.errors.length > 0) fail(document.errors);
+  if (document.errors.length > 0) fail(isJson ? (truncationOf(source) ?? document.errors) : document.errors);
   const { content } = document;
   const about = content as Readonly<Record<string, unknown>> | null;
   if (typeof about !== 'object' || about === null || about['format'] !== REPRO_FORMAT) {

@@ -16,6 +16,8 @@ export interface Hop {
   readonly from: string;
   readonly to: string;
   readonly previous: Hop | undefined;
+  /** For the first message of a chain, the timer without delay that has sent it. */
+  readonly timer?: string | undefined;
 }
 
 /** An event that belongs to a chain. */
@@ -24,6 +26,8 @@ interface ChainEvent {
   readonly time: Micros;
   /** The chain's latest message. It is undefined for work that had begun before the chains were followed. */
   readonly hop: Hop | undefined;
+  /** The name of the timer, if the event is one that fired without delay. */
+  readonly timer?: string | undefined;
 }
 
 /** Receives each new message of a chain. */
@@ -59,7 +63,8 @@ export class MessageChains {
     kernel.recorder.watch((kind, node, peer, name, id, cause, body) => {
       const parent = this.parentOf(kind, node, name, cause);
       if (parent === undefined) return;
-      const event = { id, time: kernel.now, hop: parent.hop };
+      const timer = kind === KIND.timer ? kernel.types.text(name) : undefined;
+      const event = { id, time: kernel.now, hop: parent.hop, timer };
       if (kind === KIND.send || kind === KIND.deliver) {
         if (!this.areTwoNodes(node, peer) && node !== peer) return;
         this.lastMessageAt = kernel.now;
@@ -69,6 +74,7 @@ export class MessageChains {
         this.lastDeliveries.set(node, event);
       } else if (kind === KIND.send && node !== peer) {
         event.hop = this.newHop(name, node, peer, parent.hop);
+        if (parent.hop === undefined && parent.timer !== undefined) event.hop = { ...event.hop, timer: parent.timer };
         if (listener(event.hop, body) === 'stop') kernel.recorder.stopping = true;
       }
       this.events.set(id, event);

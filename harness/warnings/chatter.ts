@@ -98,13 +98,16 @@ function followInFull(aftermath: Aftermath, designed: ReadonlySet<string>, messa
   return new MessageLoop(aftermath, isEnough, designed);
 }
 
-/** Names the messages that were answering each other when a run exhausted its budget, whether by design or not. */
+/** Names the messages or the timer that were looping when a run exhausted its budget, whether by design or not. */
 export function withExhaustingLoop(ended: EndedRun): JudgedRun {
   const { run, aftermath } = ended;
   if (!hasExhaustedEvents(run.result) || run.undecided === null || !canFollowMessages(run)) return run;
   const loop = atEnd(ended, followBriefly);
   const continued = { ...run, result: aftermath.result };
   if (!loop.isRunning) return continued;
+  const timers = loop.hops.flatMap(({ timer }) => timer ?? []);
+  if (timers.length === loop.hops.length)
+    return { ...continued, undecided: `${run.undecided}, while the timer ${listed(timers)} kept firing without delay` };
   // A loop that multiplies has so many messages in flight that the sample shows only one generation.
   const withCause = (hop: Hop): Hop[] => [hop, hop.previous ?? hop];
   const hops = loop.recurringHops.length > 0 ? loop.recurringHops : loop.hops.flatMap(withCause);

@@ -100,6 +100,17 @@ describe('messages that answer each other without end', () => {
     expect(undecided).toContain('while Append and Reject messages were answering each other');
   });
 
+  it('are not blamed for a budget that a timer without delay has exhausted', () => {
+    const beat = (node) => {
+      node.broadcast({ type: 'Heartbeat' });
+      node.setTimer('beat', 0);
+    };
+    const protocol = defineProtocol({ name: 'hasty', onStart: beat, onTimer: { beat }, onMessage: { Heartbeat() {} } });
+    const fields = { name: 'hasty', summary: 'Beats.', protocol, nodes: 2, until: '1s', budget: { events: 2_000 } };
+    const { undecided } = runScenario(defineScenario(fields), { seed: '1' });
+    expect(undecided).toMatch(/, while the timer beat kept firing without delay$/);
+  });
+
   it("leave a run's digest and trace unchanged", () => {
     const { violations, result } = run({}, { trace: 'events' });
     const unexamined = run({}, { warnings: false, trace: 'events' }).result;

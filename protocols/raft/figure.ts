@@ -24,6 +24,7 @@ function waitsOf(id: NodeId, durable: DeepReadonly<RaftDurable>, volatile: DeepR
   const { role, votes, commitIndex, progress } = volatile;
   if (role === 'candidate' || role === 'pre-candidate')
     return [`not yet leader: needs votes from a majority, received from ${votes.join(', ')} so far`];
+  // A new or deposed leader may not have learned of a commit, so the text says only what this one knows.
   const next = durable.log.find(({ index }) => index > commitIndex);
   if (role !== 'leader' || next === undefined) return [];
   const { voters = [], oldVoters = null } = volatile.configurations.at(-1)?.configuration ?? {};
@@ -37,11 +38,11 @@ function waitsOf(id: NodeId, durable: DeepReadonly<RaftDurable>, volatile: DeepR
   // Section 5.4.2 and Figure 8.
   if (isOnMajorities)
     return [
-      `entry ${next.index} is not committed: it is from term ${next.term} and must wait until an entry from term ${durable.currentTerm} is on a majority`,
+      `entry ${next.index} is not known to be committed: it is from term ${next.term} and must wait until an entry from term ${durable.currentTerm} is on a majority`,
     ];
   const group = oldVoters === null ? 'a majority' : 'a majority of both the old and the new voters';
   const known = holders(next.index).join(', ');
   return [
-    `entry ${next.index} is not committed: needs to be stored on ${group}, confirmed on ${known || 'no server'} so far`,
+    `entry ${next.index} is not known to be committed: needs to be stored on ${group}, confirmed on ${known || 'no server'} so far`,
   ];
 }

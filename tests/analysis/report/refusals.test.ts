@@ -59,6 +59,8 @@ describe('reasons for rejection', () => {
       }
     }
     expect([...said]).toContain('not yet leader: needs votes from a majority, received from n# so far');
-    expect([...said]).toContain('entry # is not committed: needs to be stored on a majority, confirmed on n# so far');
+    expect([...said]).toContain(
+      'entry # is not known to be committed: needs to be stored on a majority, confirmed on n# so far',
+    );
   });
 });

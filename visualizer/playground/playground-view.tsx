@@ -100,7 +100,9 @@ function isOutdated({ code, testedCode, results }: StudentWork): boolean {
 function summaryOf({ exercise, work }: PlaygroundProps): string | null {
   if (isOutdated(work)) return 'These results are outdated, because the code has changed. Run it again.';
   const reached = work.results.value.filter((result) => result.reached === exercise.seeds);
-  return reached.length === exercise.goals.length ? '✓ All goals reached.' : null;
+  if (reached.length === exercise.goals.length) return '✓ All goals reached.';
+  const isUnfinished = work.testedCode.value === work.code.value && work.results.value.length < exercise.goals.length;
+  return isUnfinished ? 'The last run ended before all goals were tested.' : null;
 }
 
 /** Opens a source file that is dropped anywhere in the page. Other files are left to the page. */

@@ -1,7 +1,7 @@
 import type { SeedOutcome } from '../../analysis/search/index.js';
 import { asFunction } from '../../harness/instances/instrument.js';
 import { gradeGoal, missOf, type Batch, type GoalRunner } from '../../teaching/grading/grade-goal.js';
-import type { EngineAnswer } from '../live/engine-worker.js';
+import type { EngineAnswer, LoopLimit } from '../live/engine-worker.js';
 import type { ExerciseSource } from '../live/student-code.js';
 import { EngineInPage } from '../source/engine-in-page.js';
 import { CodeProblem, type CodePosition } from './code-problem.js';
@@ -9,6 +9,11 @@ import type { CompiledCode } from './compile.js';
 
 /** The timeout for one run. It is longer than any exercise takes, even on a slow phone. */
 const RUN_MS_MAX = 10_000;
+
+function tooSlowText(seed: string): string {
+  const stopped = `Seed ${seed} was stopped after ${RUN_MS_MAX / 1_000} seconds without a result.`;
+  return `${stopped} This machine may be busy, so run the code again. If that repeats, look for a call that never returns.`;
+}
 
 /** The run with which a student's protocol misses a goal. */
 export interface StudentVerdict {
@@ -24,7 +29,7 @@ export interface StudentVerdict {
 export class StudentEngine extends EngineInPage {
   /** These describe the latest call. */
   private thrownAt: CodePosition | null = null;
-  private hasLooped = false;
+  private loopLimit: LoopLimit | undefined;
 
   constructor(
     exercise: ExerciseSource,
@@ -52,7 +57,9 @@ export class StudentEngine extends EngineInPage {
         const outcome = await this.withTimeout(seed, () => this.call('gradedRun', run, seed, hasCrashes));
         if (outcome === null) break;
         positions.set(outcome.message, this.thrownAt);
-        if (this.hasLooped) return { outcomes, lost: missOf(outcome) };
+        // A limit of time says nothing certain about the code, so the goal gets no result.
+        if (this.loopLimit === 'time') throw this.problem(outcome.message ?? tooSlowText(seed));
+        if (this.loopLimit === 'iterations') return { outcomes, lost: missOf(outcome) };
         outcomes.push(outcome);
       }
       if (hasCrashes && outcomes.every(({ verdict }) => verdict === 'ok')) onProgress((passed += outcomes.length));
@@ -76,13 +83,13 @@ export class StudentEngine extends EngineInPage {
 
   protected override receive(answer: EngineAnswer): void {
     this.thrownAt = answer.stack?.map((frame) => this.code.sourcePosition(frame)).find((at) => at !== null) ?? null;
-    this.hasLooped = answer.hasLooped === true;
+    this.loopLimit = answer.loopLimit;
     super.receive(answer);
   }
 
   /** Infinite loops are caught in the worker; a timeout covers all other hangs. */
   private async withTimeout<T>(seed: string, call: () => Promise<T>): Promise<T> {
-    const timer = setTimeout(() => this.stop(`the code did not terminate (seed ${seed})`), RUN_MS_MAX);
+    const timer = setTimeout(() => this.stop(tooSlowText(seed)), RUN_MS_MAX);
     this.thrownAt = null;
     try {
       return await call();

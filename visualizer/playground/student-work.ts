@@ -35,6 +35,9 @@ export class StudentWork {
     this.key = `splitbrain exercise ${exercise.name}`;
     this.code = signal(this.stored().code);
     this.results = visit.signal<readonly GoalResult[]>('results', []);
+    // A reload or a link has ended the grading of a goal that has no result yet.
+    const finished = this.results.peek().filter(({ reached, missed }) => missed !== null || reached === exercise.seeds);
+    if (finished.length < this.results.peek().length) this.results.value = finished;
     this.testedCode = visit.signal<string | null>('tested code', null);
   }
 

@@ -1,36 +1,19 @@
 import type { JSX } from 'preact';
 import { useSignal } from '@preact/signals';
-import { parseSearch } from '../../analysis/report/model/search.js';
-import { variableChanges } from '../../analysis/report/model/variable-changes.js';
 import { goTo, goToTime } from '../playback/go-to.js';
 import { useRun, type ViewContext } from '../view/view-context.js';
 import { useKept } from '../widgets/use-kept.js';
-import { parseDuration } from '../../engine/index.js';
+import { findEvent, timeIn } from './find-event.js';
 
 /** The event search. Enter goes to the next match, and Shift+Enter to the previous one. Both wrap around. */
 export function SearchBox(): JSX.Element {
   const view = useRun();
-  const { model, player } = view;
+  const { model } = view;
   const text = useKept('search', '');
   const isMissing = useSignal(false);
   const find = (by: 1 | -1): void => {
-    const isFound = goToPlace(view, text.value.trim());
-    if (isFound !== undefined) return void (isMissing.value = !isFound);
-    const search = parseSearch(text.value);
-    if (search === null) return;
-    const { events, messages } = model;
-    const from = by === 1 ? player.cursor.value : Math.max(0, player.cursor.value);
-    for (let distance = 1; distance <= events.length; distance++) {
-      const at = (from + by * distance + events.length) % events.length;
-      const event = events[at]!;
-      const sent = event.msg === undefined ? undefined : messages.sends.get(event.msg);
-      const content = event.body ?? (sent === undefined ? undefined : events[sent]!.body);
-      if (!search(event, content, variableChanges(model, at))) continue;
-      goTo(view, at);
-      isMissing.value = false;
-      return;
-    }
-    isMissing.value = true;
+    const sought = text.value.trim();
+    if (sought !== '') isMissing.value = !goToMatch(view, sought, by);
   };
   return (
     <form
@@ -65,20 +48,14 @@ export function SearchBox(): JSX.Element {
   );
 }
 
-/**
- * Goes to an event such as `#12`, or to a time such as `1.5s`. Returns false if the run has no such place, and undefined
- * if the text names none.
- */
-function goToPlace(view: ViewContext, text: string): boolean | undefined {
-  const { model } = view;
-  if (/^#\d+$/.test(text)) {
-    const at = model.positionOf(Number(text.slice(1)));
-    if (at !== undefined) goTo(view, at);
-    return at !== undefined;
-  }
-  // A number without a unit may be a value in a message.
-  const time = /[a-z]$/.test(text) ? parseDuration(text) : undefined;
-  if (time === undefined) return undefined;
-  if (time <= model.endTime) goToTime(view, time);
-  return time <= model.endTime;
+/** Goes to an event such as `#12`, to the next match, or else to a time such as `1.5s`. Returns false if there is none. */
+function goToMatch(view: ViewContext, text: string, by: 1 | -1): boolean {
+  const { model, player } = view;
+  const from = by === 1 ? player.cursor.value : Math.max(0, player.cursor.value);
+  const id = /^#(\d+)(?: ·|$)/.exec(text)?.[1];
+  const at = id === undefined ? findEvent(model, text, from, by) : model.positionOf(Number(id));
+  const time = timeIn(text) ?? Infinity;
+  if (at !== undefined) goTo(view, at);
+  else if (time <= model.endTime) goToTime(view, time);
+  return at !== undefined || time <= model.endTime;
 }

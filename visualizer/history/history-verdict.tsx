@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { useEffect } from 'preact/hooks';
+import { useEffect, useRef } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import { Alert } from '../widgets/controls.js';
 import type { HistoryChoices } from '../live/dropped-history.js';
@@ -56,12 +56,36 @@ export function HistoryVerdict({ file, models, levels, check }: HistoryVerdictPr
           {model.value === UNCHOSEN ? 'Several models match these operations. Choose one.' : 'checking …'}
         </p>
       ) : 'page' in found ? (
-        <iframe title="Check result" sandbox="allow-scripts" srcdoc={found.page} />
+        <Report page={found.page} />
       ) : (
         <Alert text={found.problem} />
       )}
     </main>
   );
+}
+
+/** A frame has its own events, and the browser would open a file that is dropped on it. */
+const FORWARD_DROPS = `<script>
+addEventListener('dragover', (event) => event.preventDefault());
+addEventListener('drop', (event) => {
+  event.preventDefault();
+  parent.postMessage(event.dataTransfer.files[0], '*');
+});
+</script>`;
+
+function Report({ page }: { readonly page: string }): JSX.Element {
+  const frame = useRef<HTMLIFrameElement>(null);
+  useEffect(() => {
+    const dropOnPage = ({ source, data }: MessageEvent): void => {
+      if (source !== frame.current?.contentWindow || !(data instanceof File)) return;
+      const dataTransfer = new DataTransfer();
+      dataTransfer.items.add(data);
+      dispatchEvent(new DragEvent('drop', { dataTransfer }));
+    };
+    addEventListener('message', dropOnPage);
+    return () => removeEventListener('message', dropOnPage);
+  }, []);
+  return <iframe ref={frame} title="Check result" sandbox="allow-scripts" srcdoc={page + FORWARD_DROPS} />;
 }
 
 interface ChoiceProps {

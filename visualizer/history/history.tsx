@@ -1,5 +1,5 @@
 import type { JSX, RefObject } from 'preact';
-import { useMemo, useRef } from 'preact/hooks';
+import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { useSignal, type Signal } from '@preact/signals';
 import { formatDuration } from '../../engine/index.js';
 import { describeOperation, type OperationSpan } from '../../analysis/report/model/operations.js';
@@ -151,6 +151,7 @@ function HistoryCanvas(props: { readonly rows: ReturnType<typeof historyRows> })
       },
     },
   );
+  useRowOfCursor(rows, scroller);
   const handlers = useHandlers(rows, scroller, frame, tip);
   useAxisGestures(surface, axis, handlers);
   return (
@@ -175,6 +176,23 @@ function HistoryCanvas(props: { readonly rows: ReturnType<typeof historyRows> })
       </div>
     </div>
   );
+}
+
+/** Scrolls to the row of an inconsistent operation when the cursor reaches that operation. */
+function useRowOfCursor(rows: ReturnType<typeof historyRows>, scroller: RefObject<HTMLElement | null>): void {
+  const { model, player } = useRun();
+  useEffect(() => {
+    const rowAt = new Map<number, number>();
+    for (const [row, { operations }] of rows.entries()) {
+      for (const { invoke, beginsAt, endsAt } of operations)
+        if (model.marked.has(invoke)) rowAt.set(beginsAt, row).set(endsAt, row);
+    }
+    return player.cursor.subscribe((cursor) => {
+      const row = rowAt.get(cursor);
+      const box = scroller.current;
+      if (row !== undefined && box !== null) box.scrollTop = (row + 0.5) * HISTORY_ROW - box.clientHeight / 2;
+    });
+  }, [rows]);
 }
 
 /** Returns the pointer handlers for the history canvas. */

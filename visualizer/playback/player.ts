@@ -93,7 +93,10 @@ export function createPlayer(model: RunModel, viewMode: ReadonlySignal<ViewMode>
     speed,
     stopsAt,
     ownPacer,
-    currentEntry: story.currentEntry,
+    currentEntry: computed(() => {
+      const entry = story.currentEntry.value;
+      return entry !== null && playing.value && model.timeOf(entry.at) === now.value ? entry : null;
+    }),
     pacedCaption,
     caption: computed(() => pacedCaption.value ?? captionOf(cursor.value)),
     pace: computed(() => approach.value?.paceAt(now.value) ?? pacer.value?.pace?.value ?? 'normal'),

@@ -131,7 +131,7 @@ export {
 export { addedTotals, concludedTotals, totalsOfRun, type CheckTotal } from './verdict/check-totals.js';
 export { decide, failedWith, keepingViolation } from './verdict/decide.js';
 export { evidenceOf, merge, NO_EVIDENCE, type Evidence } from './verdict/evidence.js';
-export { gapFinding, VIOLATION } from './verdict/finding.js';
+export { describeGap, gapFinding, VIOLATION } from './verdict/finding.js';
 export { CAMPAIGN, FEW_UNDECIDED, missedObligation, type Asked } from './verdict/outcome.js';
 export { checksOfRun, totalsOfGaps } from './verdict/run-evidence.js';
 export { unrepeated, violationInStep } from './verdict/unrepeated.js';

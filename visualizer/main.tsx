@@ -7,7 +7,7 @@ import { resolveFragment } from './source/address.js';
 import { ownLesson as lesson } from './source/own-lesson.js';
 import { Page } from './app/page.js';
 import { PageState } from './app/page-state.js';
-import { currentVisit, onVisit } from './source/visit.js';
+import { beginVisit, currentVisit, onVisit } from './source/visit.js';
 
 async function start(root: HTMLElement): Promise<void> {
   const embedded = await readEmbeddedRun(document, RUN_ELEMENT_ID);
@@ -18,6 +18,9 @@ async function start(root: HTMLElement): Promise<void> {
     resolveFragment(location.search, hash, name, lesson?.exercise === undefined ? 'lesson' : 'exercise');
   onVisit((visit) => void state.follow(visit, visit.hash || resolved('')));
   render(<Page state={state} />, root);
+  addEventListener('pagehide', () => state.noteRun(currentVisit()));
+  // Back still leads to the work on the earlier run.
+  if (state.hasNewRun(currentVisit())) beginVisit(location.pathname + location.search);
   await state.follow(currentVisit(), resolved(location.hash));
 }
 

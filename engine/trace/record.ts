@@ -314,6 +314,8 @@ export interface TraceFooter {
   readonly questions?: readonly string[];
   /** Present if the checks have passed, but the outcome is undecided: the main reason for that. */
   readonly whyUndecided?: string;
+  /** Present if the checks have passed, although the scenario expects a violation of this property. */
+  readonly missingViolation?: string;
   /** Present if the scenario has `parts`. */
   readonly parts?: readonly PartLoad[];
 }

@@ -63,7 +63,7 @@ export interface RunOptions extends Added {
    * plan. Such changes can leave a check with nothing to examine even in a well-designed scenario. If no majority of
    * the nodes is reachable at the end of the run, the default is always true.
    */
-  readonly requireChecks?: boolean;
+  readonly requireChecks?: boolean | undefined;
   /**
    * If true, a check that passes counts as performed only if it also rejects a corrupted copy of the run, such as one
    * without its writes. The default is true, unless the run has interventions, adds to the scenario or follows a repro's

@@ -2,6 +2,7 @@ import { counted } from '../../checkers/values.js';
 import type { RunResult } from '../../engine/index.js';
 import { KILLED_MARK } from '../../engine/nodes/signals.js';
 import { formatDuration } from '../../engine/time.js';
+import type { ScenarioRun } from '../check/scenario-run.js';
 import { neverInjected, whyIdle } from '../check/written-faults.js';
 
 /**
@@ -28,6 +29,12 @@ export function notesOf(result: RunResult, faultCount = Infinity, areListed = fa
   const unhandled = [...result.notUnderstood].map(([type, count]) => `${type} ×${count}`);
   if (unhandled.length > 0) notes.push(`dropped because the receiver has no handler: ${unhandled.join(', ')}`);
   return notes;
+}
+
+/** Like `notesOf`, for a report that also lists the run's coverage. */
+export function notesOfRun({ result, scenario, coverage }: ScenarioRun): string[] {
+  const areListed = coverage.some(({ code }) => code === 'written-fault');
+  return notesOf(result, scenario.faults?.length ?? 0, areListed);
 }
 
 function unsentOperationNotes({ unsentOperations = [], finalPhase, virtualTime }: RunResult): string[] {

@@ -76,6 +76,7 @@ export function traceFooter(run: ScenarioRun): TraceFooter {
     total,
     ...(healthChecks && { healthChecks }),
   }));
+  const { expects } = run.scenario;
   return withWhyUndecided({
     digest: run.result.digest,
     events: run.result.events,
@@ -88,6 +89,7 @@ export function traceFooter(run: ScenarioRun): TraceFooter {
     ...(run.verdict === 'ok' && run.stalls.length > 0 && { stalls: run.stalls.map(({ message }) => message) }),
     ...(run.verdict === 'ok' && run.warnings.length > 0 && { warnings: run.warnings.map(({ message }) => message) }),
     ...(run.verdict === 'ok' && questions.length > 0 && { questions }),
+    ...(run.verdict === 'ok' && typeof expects === 'object' && { missingViolation: expects.violation }),
     ...(parts !== undefined && { parts }),
   });
 }
@@ -100,7 +102,7 @@ export function readShownTrace(lines: Iterable<string>): TraceFile {
   return { ...trace, footer: withWhyUndecided({ ...footer, ...definedFields({ notChecked }) }) };
 }
 
-/** A page lets its user remove the expected violation, so a run that lacks it counts as passing. */
+/** Adds the gap that keeps a run with passing checks from a ✓, if there is one. */
 function withWhyUndecided(footer: TraceFooter): TraceFooter {
   const { verdict, notChecked = [], questions } = footer;
   if (verdict !== 'ok') return footer;

@@ -2,13 +2,14 @@
 
 import { globSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { shownVerdict } from '../../analysis/report/model/shown-verdict.js';
+import { shownOutcome } from '../../analysis/report/model/shown-verdict.js';
 import { plainSeed } from '../../analysis/search/fuzz/plain-seed.js';
 import { readShownTrace } from '../../harness/run/trace-frame.js';
-import { runScenario, traceFooter, type Scenario } from '../../harness/index.js';
+import { runScenario, type Scenario } from '../../harness/index.js';
 import { loadScenario } from '../../host/api/node.js';
 import { expectHolds, expectNoFailure } from '../../host/api/testing.js';
 import { gradeGoal } from '../../teaching/grading/grade-goal.js';
+import { LiveEngine } from '../../visualizer/live/live-engine.js';
 import { toyScenario, Workplace } from './cli/workplace.js';
 
 let place: Workplace;
@@ -78,7 +79,12 @@ const JUDGES = {
     'merge NAME.out/*.campaign',
   ),
   runScenario: inProcess((scenario) => SIGNS[runScenario(scenario, { seed: '1' }).outcome]!),
-  page: inProcess((scenario) => SIGNS[shownVerdict(traceFooter(runScenario(scenario, { seed: '1' })))]!),
+  page: inProcess((scenario) => {
+    const engine = new LiveEngine();
+    engine.register(scenario);
+    const repro = { format: 'splitbrain-repro', version: 1, scenario: scenario.name, seed: '1' };
+    return SIGNS[shownOutcome(engine.openSaved(JSON.stringify(repro))).verdict]!;
+  }),
   grade: inProcess(grade),
   expectHolds: test((scenario) => expectHolds(scenario, { seed: '1' })),
   'expectNoFailure with a list': test((scenario) => expectNoFailure(scenario, { seeds: ['1', '2'] })),
@@ -271,6 +277,6 @@ describe('a file of release 2.0, whose gaps have no codes,', () => {
     ['idle-fault.jsonl', 'undecided'],
     ['injected-fault.jsonl', 'ok'],
   ])('keeps the sign of %s on the page', (name, verdict) => {
-    expect(shownVerdict(readShownTrace(sample(name).split('\n')).footer)).toBe(verdict);
+    expect(shownOutcome(readShownTrace(sample(name).split('\n'))).verdict).toBe(verdict);
   });
 });

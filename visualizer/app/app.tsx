@@ -17,6 +17,7 @@ import { Help } from './help.js';
 import { Inspect } from '../screens/inspect.js';
 import { listenToKeys } from './keys.js';
 import { lazy } from '../widgets/lazy.js';
+import { useKept } from '../widgets/use-kept.js';
 import { prepareSeeking } from './prepare-seeking.js';
 import { noteViewOnLeaving, openAddress, syncAddress } from '../view/view-address.js';
 import { RunContext, type ViewContext } from '../view/view-context.js';
@@ -86,6 +87,8 @@ export function App(props: AppProps): JSX.Element {
         notices={[
           ...savedRunNotices(record),
           ...warnings,
+          // Inspect has this in its summary, and the Stage has no other room for it.
+          ...(isStage && record.readOnly !== undefined ? [record.readOnly] : []),
           ...missing,
           ...props.notices,
           ...(isFree ? (props.record.notes ?? []) : []),
@@ -132,20 +135,28 @@ function titleOf({ lesson, exercise }: AppProps, { header }: PageRecord): string
 
 /** Returns the notices that compare a run with the file or the link from which it was opened. */
 function savedRunNotices({ about, difference }: PageRecord): string[] {
-  if (about?.earlierRules === undefined) return difference === undefined ? [] : [difference];
+  const differences = difference === undefined ? [] : [difference];
+  if (about?.earlierRules === undefined) return differences;
   const { missingViolation } = about.earlierRules;
-  if (missingViolation === undefined) return [EARLIER_RULES_NOTE];
-  return [`the saved run violated ${missingViolation}, and this one does not; ${NO_EVIDENCE_OF_FIX}`];
+  if (missingViolation === undefined) return [EARLIER_RULES_NOTE, ...differences];
+  return [`the saved run violated ${missingViolation}, and this one does not; ${NO_EVIDENCE_OF_FIX}`, ...differences];
 }
 
 function Notices({ notices }: { readonly notices: readonly string[] }): JSX.Element | null {
-  if (notices.length === 0) return null;
+  const closed = useKept<readonly string[]>('closed notices', []);
+  const shown = notices.filter((notice) => !closed.value.includes(notice)).slice(0, 5);
+  if (shown.length === 0) return null;
   return (
-    <ul class="notices" role="status">
-      {notices.slice(0, 5).map((notice) => (
-        <li key={notice}>{notice}</li>
-      ))}
-    </ul>
+    <div class="notices">
+      <ul role="status">
+        {shown.map((notice) => (
+          <li key={notice}>{notice}</li>
+        ))}
+      </ul>
+      <button type="button" aria-label="close the notices" onClick={() => (closed.value = [...closed.value, ...shown])}>
+        close
+      </button>
+    </div>
   );
 }
 

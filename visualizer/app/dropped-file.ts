@@ -23,6 +23,7 @@ export async function openDroppedFile(screen: Screen, file: File): Promise<void>
   const kept: KeptFile = { name: file.name, key: await storeFile(file) };
   const visit = beginVisit(`#dropped=${encodeURIComponent(file.name)}`);
   visit.note('file', kept);
+  screen.engine.enter(visit);
   if (kept.key === null) {
     filesOfVisits.set(visit.id, file);
     confirmLeaving();

@@ -9,6 +9,14 @@ import { firstViewMode } from '../view/view-mode.js';
 import { CATALOGUE } from '../widgets/brand.js';
 import { Screen } from './screen.js';
 
+/** The name under which a visit notes the page's own run. */
+const EMBEDDED = 'embedded run';
+/** The fields of a repro that an edit of the protocol may change. */
+// oxfmt-ignore
+const RESULT_FIELDS: ReadonlySet<string> = new Set([
+  'digest', 'property', 'stuck', 'online', 'fuzzed', 'origin', 'runtimeVersion', 'recordedWith',
+]);
+
 /** Chooses the content of the page: an embedded run, a run named by the URL, a dropped file, or the catalogue. */
 export class PageState {
   readonly screen: Screen;
@@ -24,7 +32,27 @@ export class PageState {
   /** Shows the content of a visit, which is its file or else what the URL fragment refers to. */
   follow(visit: Visit, hash: string): Promise<void> {
     Object.assign(document.documentElement.dataset, slideParameters(hash));
-    return this.screen.attempt('This link cannot be opened', () => this.open(visit, hash), visit);
+    const open = (): Promise<void> => {
+      this.engine.enter(visit);
+      return this.open(visit, hash);
+    };
+    return this.screen.attempt('This link cannot be opened', open, visit);
+  }
+
+  /** Call this when the page is unloaded. */
+  noteRun(visit: Visit): void {
+    visit.note(EMBEDDED, this.embeddedRun);
+  }
+
+  /** True if the page had another run before it was reloaded, as after a restart of `open` with another file. */
+  hasNewRun(visit: Visit): boolean {
+    const { embeddedRun } = this;
+    return embeddedRun !== '' && (visit.read<string>(EMBEDDED) ?? embeddedRun) !== embeddedRun;
+  }
+
+  private get embeddedRun(): string {
+    const repro = this.embedded?.ok === true ? this.embedded.record.repro : undefined;
+    return repro === undefined ? '' : identityOf(repro);
   }
 
   read(file: File): Promise<void> {
@@ -88,10 +116,10 @@ function rejectIfReadOnly(text: string, { header, readOnly }: PageRecord): void 
 
 /** True if the repro in the URL describes the run that is already embedded in the page. */
 function isSameRun(text: string, { repro }: PageRecord): boolean {
-  if (repro === undefined) return false;
-  const [requested, embeddedRepro] = [text, repro].map((one) => {
-    const { digest: _, property: __, online: ___, ...rest } = JSON.parse(one) as Readonly<Record<string, unknown>>;
-    return JSON.stringify(Object.entries(rest).sort(([a], [b]) => (a < b ? -1 : 1)));
-  });
-  return requested === embeddedRepro;
+  return repro !== undefined && identityOf(text) === identityOf(repro);
+}
+
+function identityOf(repro: string): string {
+  const fields = Object.entries(JSON.parse(repro) as object).filter(([name]) => !RESULT_FIELDS.has(name));
+  return JSON.stringify(fields.sort(([a], [b]) => (a < b ? -1 : 1)));
 }

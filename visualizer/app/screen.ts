@@ -1,5 +1,6 @@
 import { batch, signal } from '@preact/signals';
 import type { PageRecord } from '../../analysis/report/embed/embed-run.js';
+import { LIVE_EVENTS_MAX } from '../../analysis/report/embed/live-events.js';
 import { makeInteractiveRun } from '../interactive/interactive-run.js';
 import { keepBranches } from '../interactive/kept-branches.js';
 import type { LiveRecord } from '../live/live-engine.js';
@@ -10,12 +11,6 @@ import type { LeftView } from '../view/view-address.js';
 import type { ViewMode } from '../view/view-mode.js';
 import type { Content, ShownRun } from './content.js';
 import { settingFiles } from '../../harness/protocol-settings.js';
-
-/**
- * Runs with more events than this are read-only, because the whole run is re-executed each time the user intervenes,
- * for example by crashing a node.
- */
-const LIVE_EVENTS_MAX = 200_000;
 
 export interface RunToShow extends Partial<Omit<ShownRun, 'live' | 'wasPlaying'>> {
   readonly record: PageRecord;

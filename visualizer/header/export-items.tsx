@@ -184,10 +184,14 @@ function visibleRange({ axis, model, viewMode }: ViewContext): Stretch {
 }
 
 function pageWith({ model, player, viewMode }: ViewContext): string {
-  const opensWith = { view: viewMode.value, ...positionOf(model, player) };
+  // Explain finds its own position, at the first suspect.
+  const opensWith = { view: viewMode.value, ...(viewMode.value !== 'explain' && positionOf(model, player)) };
   const page = document.documentElement.cloneNode(true) as HTMLElement;
   page.querySelector('#app')!.replaceChildren();
   // A page with a lesson would open that instead of the run.
   page.querySelector(`#${LESSON_ELEMENT_ID}`)!.replaceChildren();
-  return embedRun(`<!doctype html>\n${page.outerHTML}`, { ...model.record, opensWith });
+  // The commands of a replayed file have its path, which the recipient lacks.
+  const { replay, reproduce, ...record } = model.record;
+  const command = replay === undefined && reproduce !== undefined && { reproduce };
+  return embedRun(`<!doctype html>\n${page.outerHTML}`, { ...record, ...command, opensWith });
 }

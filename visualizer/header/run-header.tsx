@@ -4,7 +4,7 @@ import { formatFrame } from '../../base/stack-frames.js';
 import type { Published } from '../../analysis/report/embed/embed-run.js';
 import { describeViolation } from '../../analysis/report/model/sentences.js';
 import { isOriginalRun } from '../../analysis/report/model/original-run.js';
-import { shownVerdict, violationsText } from '../../analysis/report/model/shown-verdict.js';
+import { violationsText } from '../../analysis/report/model/shown-verdict.js';
 import { BrandLink } from '../widgets/brand.js';
 import { ExportMenu } from './export-menu.js';
 import { SettingsMenu } from './settings-menu.js';
@@ -12,6 +12,7 @@ import { ViewButtons } from './view-buttons.js';
 import { goTo } from '../playback/go-to.js';
 import { SeedGrid } from '../interactive/seed-grid.js';
 import { useRun } from '../view/view-context.js';
+import { outcomeIn } from '../view/view-outcome.js';
 import { MARKS } from '../../analysis/report/html/verdict-marks.js';
 import { counted } from '../../checkers/values.js';
 
@@ -51,27 +52,31 @@ export function RunSummary({ isExplained }: { readonly isExplained: boolean }): 
   return (
     <section class={isExplained ? 'shows explained' : 'shows'} aria-label="About this run">
       {isExplained ? null : <About />}
+      {isExplained ? null : <WhyReadOnly />}
       <Violations />
     </section>
   );
 }
 
-/** Shows the scenario's summary, the point that it illustrates, and the reason if the run cannot be changed. */
+/** Shows the scenario's summary and the point that it illustrates. */
 function About(): JSX.Element | null {
   const { model } = useRun();
-  const { about, readOnly } = model.record;
+  const { about } = model.record;
   if (about === undefined) return null;
   return (
     <p class="about" tabIndex={0}>
       {isOriginalRun(model.record) ? null : <em>Without this run’s changes: </em>}
       {about.summary} {about.teaches === undefined ? null : <strong>{about.teaches}</strong>}
       {about.published === undefined ? null : <Source published={about.published} />}
-      {readOnly === undefined ? null : (
-        <span class="quiet" data-testid="read-only">
-          {' '}
-          {readOnly}
-        </span>
-      )}
+    </p>
+  );
+}
+
+function WhyReadOnly(): JSX.Element | null {
+  const { readOnly } = useRun().model.record;
+  return readOnly === undefined ? null : (
+    <p class="about quiet" tabIndex={0} data-testid="read-only">
+      {readOnly}
     </p>
   );
 }
@@ -100,19 +105,19 @@ function Fact(props: { readonly name: string; readonly value: string }): JSX.Ele
 }
 
 function VerdictBadge(): JSX.Element {
-  const { model } = useRun();
-  const { footer, about } = model.record;
-  const verdict = shownVerdict(footer);
+  const view = useRun();
+  const { footer, about } = view.model.record;
+  const { verdict, reason } = outcomeIn(view);
   const isExpected = footer.verdict === 'violation' && about?.expected === true;
   const isViolated = footer.violations.length > 0;
   return (
-    <p class={`verdict ${isExpected ? 'expected' : verdict}`} data-testid="verdict">
+    <p class={`verdict ${isExpected ? 'expected' : verdict}`} title={reason} data-testid="verdict">
       <span class="verdict-sign" aria-hidden="true">
         {isExpected ? '✓' : MARKS[verdict]}
       </span>
       <span>
-        <strong>{isViolated ? violationsText(footer.violations) : verdict}</strong>
-        {isViolated ? null : verdictSuffix(footer)}
+        <strong>{isViolated ? violationsText(footer.violations) : verdict === 'violation' ? 'failed' : verdict}</strong>
+        {isViolated ? null : reason === undefined ? verdictSuffix(footer) : `: ${reason}`}
         {isExpected ? ', as expected' : null}
       </span>
     </p>
@@ -120,8 +125,7 @@ function VerdictBadge(): JSX.Element {
 }
 
 function verdictSuffix(footer: TraceFooter): string {
-  const { verdict, ending, notChecked = [], stalls, warnings = stalls, whyUndecided } = footer;
-  if (whyUndecided !== undefined) return `: ${whyUndecided}`;
+  const { verdict, ending, notChecked = [], stalls, warnings = stalls } = footer;
   if (warnings !== undefined) return `, but ${counted(warnings.length, 'warning')}`;
   if (ending !== 'finished' && ending !== 'violation') return ` (${ending.replaceAll('-', ' ')})`;
   return verdict === 'ok' && notChecked.length === 0 ? ': no violation found' : '';

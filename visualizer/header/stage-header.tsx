@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { isOriginalRun } from '../../analysis/report/model/original-run.js';
-import { violationsText } from '../../analysis/report/model/shown-verdict.js';
+import { shownOutcome, violationsText } from '../../analysis/report/model/shown-verdict.js';
 import { storePairOf } from '../../scenarios/cap/store-pair.js';
 import { runTitle } from '../../teaching/catalogue/titles.js';
 import { useRun, useRunComputed } from '../view/view-context.js';
@@ -53,7 +53,11 @@ function ViolationBadge(): JSX.Element | null {
     const reached = footer.violations.filter((one) => model.placeOf(one) <= player.cursor.value);
     if (reached.length > 0) return `✗ ${violationsText(reached)}`;
     const isOver = player.cursor.value === model.events.length - 1;
-    return isOver && footer.whyUndecided !== undefined ? '? undecided' : '';
+    const { verdict, reason } = shownOutcome(model.record);
+    if (!isOver || reason === undefined) return '';
+    if (verdict === 'undecided') return '? undecided';
+    // A lesson or a presenter changes the settings in order to show a run without the violation.
+    return isOriginalRun(model.record) ? `✗ ${reason}` : '';
   }).value;
   return text === '' ? null : (
     <p class="stage-violation" data-testid="verdict">

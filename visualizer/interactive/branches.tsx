@@ -1,7 +1,6 @@
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { formatSeconds } from '../../base/format-time.js';
-import { shownVerdict } from '../../analysis/report/model/shown-verdict.js';
 import type { Repro } from '../../analysis/diagnosis/index.js';
 import { faultNoteOf } from '../../engine/faults/fault-note.js';
 import { messageActionText } from '../../analysis/diagnosis/explain/partition-in-words.js';
@@ -13,6 +12,7 @@ import { goTo } from '../playback/go-to.js';
 import type { Fork, InteractiveRun, Branch } from './interactive-run.js';
 import { nameOfRun, saveFile } from '../widgets/save-file.js';
 import { useRun } from '../view/view-context.js';
+import { outcomeIn } from '../view/view-outcome.js';
 import { isGivenStateName } from '../../scenarios/introductions.js';
 import { MARKS } from '../../analysis/report/html/verdict-marks.js';
 
@@ -70,9 +70,14 @@ export function StageBranches({ live }: { readonly live: InteractiveRun }): JSX.
 }
 
 function BranchButton({ live, branch }: { readonly live: InteractiveRun; readonly branch: Branch }): JSX.Element {
-  const verdict = shownVerdict(branch.record.footer);
+  const { verdict, reason } = outcomeIn(useRun(), branch);
   return (
-    <button type="button" aria-pressed={branch === live.shown.value} onClick={() => (live.shown.value = branch)}>
+    <button
+      type="button"
+      title={reason}
+      aria-pressed={branch === live.shown.value}
+      onClick={() => (live.shown.value = branch)}
+    >
       <span aria-label={verdict}>{MARKS[verdict]}</span> {branchLabel(branch, live.branches.value.indexOf(branch))}
     </button>
   );

@@ -1,4 +1,5 @@
 import type { Repro } from '../../analysis/diagnosis/index.js';
+import { parseDuration } from '../../engine/index.js';
 
 /** The scene is not legible with more nodes than this, and each change re-executes the whole run. */
 const NODES_MAX = 50;
@@ -28,11 +29,20 @@ export function changedRepro(text: string, changes: Readonly<Record<string, stri
     for (const path of Object.keys(settings)) if (path.startsWith('faults.')) delete settings[path];
   if (changed['faults'] === OWN_FAULTS) delete settings['faults'];
   const range = /^(.+?)\s+to\s+(.+)$/.exec(changed['network.latency'] ?? '');
-  if (range !== null) settings['network.latency'] = JSON.stringify({ uniform: range.slice(1) });
+  if (range !== null) settings['network.latency'] = latencyRange(range[1]!, range[2]!);
   // A repro without a bug falls back to the scenario's own bug, which only a setting can turn off.
   if (bug === 'none') settings['bug'] = bug;
   else if (bug !== old.bug) delete settings['bug'];
   return JSON.stringify({ format, version, scenario, file, seed, ...(bug === 'none' ? {} : { bug }), plan, settings });
+}
+
+/** @throws Error if a bound lacks its unit, or the bounds are in the wrong order. The engine would name a field of its own. */
+function latencyRange(lower: string, upper: string): string {
+  const bare = [lower, upper].find((bound) => Number(bound) > 0);
+  if (bare !== undefined) throw new Error(`network.latency: ${bare} needs a unit, as in 1ms to 10ms`);
+  if ((parseDuration(lower) ?? 0) > (parseDuration(upper) ?? Infinity))
+    throw new Error(`network.latency: the lower bound comes first, so write ${upper} to ${lower}`);
+  return JSON.stringify({ uniform: [lower, upper] });
 }
 
 /** Returns the repro of the same run, which does not end at a violation. */

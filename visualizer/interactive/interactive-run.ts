@@ -1,23 +1,21 @@
 import { useEffect } from 'preact/hooks';
 import { batch, signal, type ReadonlySignal, type Signal } from '@preact/signals';
 import type { PendingLook, RunPosition } from '../../engine/index.js';
-import type { LiveRecord, SeedVerdict } from '../live/live-engine.js';
+import type { ForkPoint } from '../live/branch-editor.js';
+import type { SeedVerdict } from '../live/other-seed.js';
+import type { LiveRecord } from '../live/run-records.js';
 import type { PairedRun } from '../live/paired-run.js';
 import type { RunSetup } from '../live/run-setup.js';
 import type { Comparison, PageStory } from '../../analysis/report/embed/page-explanation.js';
 import type { PageAction } from '../../analysis/report/model/page-action.js';
 import type { EngineInPage } from '../source/engine-in-page.js';
+import type { Change } from './kept-change.js';
 
-/**
- * The point where a branch forks from its parent. The first `sameEvents` events are shared with the parent.
- * `changedEvents` is the number of events just after the user's intervention was applied, and `time` is the time of
- * the intervention in microseconds.
- */
-export interface Fork {
+/** The point where a branch forks from its parent. */
+export interface Fork extends ForkPoint {
   readonly from: Branch;
-  readonly sameEvents: number;
-  readonly changedEvents: number;
-  readonly time: number;
+  /** The actions, as the user gave them. Absent for a branch that release 2.0 has kept. */
+  readonly change?: Change;
 }
 
 /** One branch of an interactive run. */
@@ -46,6 +44,8 @@ export interface InteractiveRun {
    * Applies the actions, in order, at the given position in the run. This creates a new branch, which is then shown.
    */
   change(place: RunPosition, actions: readonly PageAction[]): Promise<void>;
+  /** Returns the branch that a change makes of another one, without adding or showing it. */
+  fork(from: Branch, change: Change): Promise<Branch>;
   /** Runs a repro with other settings, and shows it as a new branch. */
   vary(repro: string, label: string): Promise<void>;
   /** Runs the repro of another store, to show beside the displayed branch. */
@@ -101,17 +101,24 @@ export function makeInteractiveRun(
       isBusy.value = false;
     }
   };
+  const fork = async (from: Branch, change: Change): Promise<Branch> => {
+    const { record, ...point } = await engine.call(
+      'change',
+      from.record.repro,
+      change.place,
+      change.actions,
+      takesOver,
+    );
+    return { record: engine.withOwnCode(record), fork: { from, change, ...point } };
+  };
   return {
     branches,
     shown,
     compares: signal(false),
     isBusy,
     problem,
-    change: (place, actions) =>
-      addBranch(async (from) => {
-        const { record, ...events } = await engine.call('change', from.record.repro, place, actions, takesOver);
-        return { record: engine.withOwnCode(record), fork: { from, ...events } };
-      }),
+    change: (place, actions) => addBranch((from) => fork(from, { place, actions })),
+    fork,
     vary: (repro, label) =>
       addBranch(async () => {
         setup.value = await engine.call('setup', repro);
@@ -144,10 +151,8 @@ function digestCheck(engine: EngineInPage, record: LiveRecord): () => Promise<vo
   let isChecked = false;
   return async () => {
     if (isChecked) return;
-    const { digest } = (await engine.call('open', record.repro)).footer;
-    // Skip the comparison if the recorded run stopped early at a violation. The engine runs the scenario to completion,
-    // so the digests would differ.
-    if (record.footer.ending !== 'stopped' && digest !== record.footer.digest)
+    const { digest } = (await engine.call('openSaved', record.repro)).footer;
+    if (digest !== record.footer.digest)
       throw new Error(
         `re-executing this run gives a different digest (${digest}); it was recorded with another version of splitbrain`,
       );

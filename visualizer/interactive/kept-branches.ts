@@ -1,14 +1,9 @@
 import { batch, effect } from '@preact/signals';
 import type { EngineInPage } from '../source/engine-in-page.js';
 import type { Visit } from '../source/visit.js';
-import type { Branch, Fork, InteractiveRun } from './interactive-run.js';
-
-/** A branch without its events, which the engine computes again. `from` is the index of its parent. */
-interface KeptBranch {
-  readonly repro: string;
-  readonly fork: (Omit<Fork, 'from'> & { readonly from: number }) | null;
-  readonly label?: string | undefined;
-}
+import type { Branch, InteractiveRun } from './interactive-run.js';
+import { keptChange } from './kept-change.js';
+import type { KeptBranch } from './restored-branch.js';
 
 interface KeptBranches {
   /** The first is the original run. */
@@ -29,7 +24,7 @@ export function forgetBranches(visit: Visit): void {
 }
 
 /**
- * Restores the branches of a visit in a new interactive run, and keeps those that follow. A branch that no longer runs,
+ * Restores the branches of a visit in a new interactive run, and keeps those that follow. A branch that no longer applies,
  * because the protocol was edited, stays in the visit, and returns when the edit is undone.
  *
  * @returns a notice for each such branch
@@ -41,11 +36,11 @@ export async function keepBranches(visit: Visit, engine: EngineInPage, live: Int
   /** The branches at their indices in `all`. */
   const opened: (Branch | undefined)[] = [first];
   const notices: string[] = [];
-  for (const { repro, fork, label } of all.slice(1)) {
+  for (const branch of all.slice(1)) {
     try {
-      const from = opened[fork?.from ?? -1];
-      const record = await engine.call('openSaved', repro);
-      opened.push({ record, fork: fork && from ? { ...fork, from } : null, label: label ?? `branch ${opened.length}` });
+      const { restoredBranch } = await import('./restored-branch.js');
+      const restored = await restoredBranch(engine, live, branch, opened[branch.fork?.from ?? -1]);
+      opened.push({ ...restored, label: restored.label ?? `branch ${opened.length}` });
     } catch (error) {
       notices.push(`branch ${opened.length} cannot be restored: ${(error as Error).message}`);
       opened.push(undefined);
@@ -58,12 +53,21 @@ export async function keepBranches(visit: Visit, engine: EngineInPage, live: Int
   });
   effect(() => {
     for (const branch of live.branches.value.filter((known) => !opened.includes(known))) {
-      const { record, fork, label } = branch;
-      all.push({ repro: record.repro, fork: fork && { ...fork, from: opened.indexOf(fork.from) }, label });
+      all.push(keptBranch(branch, opened));
       opened.push(branch);
     }
     const now: KeptBranches = { all, shown: opened.indexOf(live.shown.value), compares: live.compares.value };
     if (all.length > 1) visit.keep(NAME, now);
   });
   return notices;
+}
+
+function keptBranch({ record: { repro }, fork, label }: Branch, opened: readonly (Branch | undefined)[]): KeptBranch {
+  if (fork === null) return { repro, fork, label };
+  const { from, change, ...point } = fork;
+  return {
+    repro,
+    fork: { ...point, from: opened.indexOf(from) },
+    change: change && keptChange(from.record.events, change),
+  };
 }

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
-import type { SeedVerdict } from '../live/live-engine.js';
+import type { SeedVerdict } from '../live/other-seed.js';
 import { writeAddress } from '../source/address.js';
 import { useRun } from '../view/view-context.js';
 import { updateSignal } from '../widgets/update-signal.js';
@@ -27,14 +27,17 @@ export function SeedList(): JSX.Element {
       verdicts.value = [];
     };
   }, [live]);
+  const { header, footer } = model.record;
+  const isOneRun = verdicts.value.length === SEEDS && new Set(verdicts.value.map(({ digest }) => digest)).size === 1;
   return (
     <ol aria-label="Seeds and their verdicts">
-      {verdicts.value.map(({ seed, shown: verdict, expected, says }) => (
+      {isOneRun ? <li class="one-run">All these seeds give the same run, which no random choice affects.</li> : null}
+      {verdicts.value.map(({ seed, repro, digest, shown: verdict, expected, says }) => (
         <li key={seed}>
           <a
             class={expected && verdict !== 'undecided' ? 'ok' : verdict}
-            href={addressOf(model.record.repro!, seed)}
-            aria-current={seed === model.record.header.seed ? 'true' : undefined}
+            href={writeAddress({ repro, view: {} })}
+            aria-current={seed === header.seed && digest === footer.digest ? 'true' : undefined}
             aria-label={`seed ${seed}: ${verdict}${says === null ? '' : `, ${says}`}`}
             title={says ?? verdict}
           >
@@ -44,9 +47,4 @@ export function SeedList(): JSX.Element {
       ))}
     </ol>
   );
-}
-
-function addressOf(repro: string, seed: string): string {
-  const text = JSON.stringify({ ...(JSON.parse(repro) as object), seed });
-  return writeAddress({ repro: text, view: {} });
 }

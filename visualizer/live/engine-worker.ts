@@ -1,8 +1,7 @@
 import './jitless-schemas.js';
-import { readYamlScenario } from '../../harness/index.js';
 import type { OwnModule } from '../../harness/instances/module-instance.js';
 import { LiveEngine } from './live-engine.js';
-import { evaluateFiles, protocolsIn, scenarioIn, type ProtocolFile } from './own-scenario.js';
+import { ownCodeLoaders } from './own-scenario.js';
 import type { CodePosition } from '../playground/code-problem.js';
 import { StudentCode, type ExerciseSource } from './student-code.js';
 
@@ -14,12 +13,15 @@ export interface EngineCall {
   readonly given: readonly unknown[];
 }
 
+/** Only the number of iterations is the same on every machine. */
+export type LoopLimit = 'iterations' | 'time';
+
 export type EngineAnswer = {
   readonly number: number;
   /** The stack of the exception that a student's code threw during the call, innermost frame first. */
   readonly stack?: readonly CodePosition[] | undefined;
-  /** True if a loop in that code had to be stopped. */
-  readonly hasLooped?: boolean;
+  /** The limit at which a loop in that code had to be stopped. */
+  readonly loopLimit?: LoopLimit | undefined;
 } & (
   | { readonly value: unknown }
   /** `problem` is a user-facing error message. */
@@ -30,11 +32,6 @@ export type EngineAnswer = {
 interface Scope {
   onmessage: ((event: { readonly data: EngineCall }) => void) | null;
   postMessage(answer: EngineAnswer): void;
-  /** Called by the bundled code of a user's scenario, which is appended to this script. */
-  ownCode(modules: readonly OwnModule[], file: string): void;
-  ownText(yaml: string, file: string, protocols: readonly ProtocolFile[]): void;
-  /** Registers the file of a protocol that a setting names. */
-  ownFork(modules: readonly OwnModule[], file: string): void;
   /** Registers a student's protocol. */
   ownProtocol(exercise: ExerciseSource, origin: Error, modules: readonly OwnModule[]): void;
   /** Called on every loop iteration in a student's protocol, with the loop's line number. */
@@ -52,7 +49,9 @@ interface Scope {
  * Each built-in exercise needs a small fraction of this limit.
  */
 const ITERATIONS_MAX = 10_000_000;
+/** A loop that allocates much needs a limit of time too. Code with few iterations is spared it, on however busy a machine. */
 const LOOPS_MS_MAX = 2_000;
+const TIMED_ITERATIONS_MIN = 10_000;
 
 const scope = self as unknown as Scope;
 let started: LiveEngine | null = null;
@@ -60,29 +59,27 @@ let started: LiveEngine | null = null;
 const engineOf = (): LiveEngine =>
   (started ??= new LiveEngine(scope.lessons, scope.verdictProgram, resetLoopLimits, scope.lessonRuns));
 
-scope.ownCode = (modules, file) => {
-  const scenario = scenarioIn(modules);
-  if (scenario !== undefined) engineOf().register({ ...scenario, file }, () => evaluateFiles([modules]));
-};
-scope.ownText = (yaml, file, protocols) => {
-  const files = protocols.map(([, modules]) => modules);
-  engineOf().register(readYamlScenario(yaml, file, protocolsIn(protocols)), () => evaluateFiles(files));
-};
-scope.ownFork = (modules, file) => engineOf().registerFork(file, () => evaluateFiles([modules]));
+Object.assign(scope, ownCodeLoaders(engineOf));
 let student: StudentCode | undefined;
 scope.ownProtocol = (...code) => (student = new StudentCode(...code));
 /** A check of determinism disables the global. */
 const clock = performance;
-let hasLooped = false;
+let loopLimit: LoopLimit | undefined;
 let [iterations, began] = [0, Infinity];
 function resetLoopLimits(): void {
   [iterations, began] = [0, clock.now()];
-  hasLooped = false;
+  loopLimit = undefined;
 }
 scope.onLoopIteration = (line) => {
   iterations += 1;
-  hasLooped ||= iterations > ITERATIONS_MAX || (iterations % 64 === 0 && clock.now() - began > LOOPS_MS_MAX);
-  if (hasLooped) throw new Error(`the loop on line ${line} does not terminate`);
+  if (iterations > ITERATIONS_MAX) loopLimit ??= 'iterations';
+  if (iterations > TIMED_ITERATIONS_MIN && iterations % 64 === 0 && clock.now() - began > LOOPS_MS_MAX)
+    loopLimit ??= 'time';
+  if (loopLimit === 'iterations') throw new Error(`the loop on line ${line} does not terminate`);
+  if (loopLimit === 'time')
+    throw new Error(
+      `the run was stopped in the loop on line ${line}: either the loop does not terminate, or this machine is busy`,
+    );
 };
 scope.onmessage = ({ data }) => void answer(data);
 
@@ -93,7 +90,7 @@ async function answer({ number, method, given }: EngineCall): Promise<void> {
     if (student !== undefined) engine.registerAnswer(await student.load(), student.sourceAdvice);
     const call = engine[method] as (...given: readonly unknown[]) => unknown;
     const value = await call.apply(engine, given as unknown[]);
-    scope.postMessage({ number, value, stack: student?.takeStack(), hasLooped });
+    scope.postMessage({ number, value, stack: student?.takeStack(), loopLimit });
   } catch (error) {
     const { message = String(error), hint } = (error ?? {}) as { readonly message?: string; readonly hint?: string };
     scope.postMessage({

@@ -12,6 +12,7 @@ import { ANSWER_EXPORT, withOwnInstances } from '../../teaching/exercises/own-in
 import { isProtocol } from '../../harness/schema/is-protocol.js';
 import type { Evaluation } from '../../harness/instances/reloaded-protocols.js';
 import type { ProtocolFinder } from '../../harness/schema/yaml.js';
+import type { LiveEngine } from './live-engine.js';
 
 /** The splitbrain modules that user code can import in the browser. */
 const OURS: Readonly<Record<string, unknown>> = {
@@ -37,10 +38,10 @@ export function evaluateFiles(files: readonly (readonly OwnModule[])[]): Evaluat
 }
 
 /** The path by which a YAML scenario names a user's protocol or model, and the modules of that file. */
-export type ProtocolFile = readonly [path: string, modules: readonly OwnModule[]];
+type ProtocolFile = readonly [path: string, modules: readonly OwnModule[]];
 
 /** Returns a function that finds the protocols of a YAML scenario, by their path or their built-in name. */
-export function protocolsIn(files: readonly ProtocolFile[]): ProtocolFinder {
+function protocolsIn(files: readonly ProtocolFile[]): ProtocolFinder {
   const exported = new Map(files.map(([path, modules]) => [path, exportsOf(modules)]));
   const codeFiles = (path: string): Exported => exported.get(path) ?? {};
   const find = (name: string): engine.AnyProtocol =>
@@ -57,4 +58,26 @@ export function scenarioIn(modules: readonly OwnModule[]): harness.Scenario | un
   const answer = modules[0]![1][String(exported[ANSWER_EXPORT])];
   if (scenario === undefined || answer === undefined) return scenario;
   return { ...scenario, protocol: withOwnInstances(scenario.protocol, modules, ourModule, answer) };
+}
+
+/** The functions that the script of a user's scenario calls. See `PageRecord.own`. */
+export interface OwnCodeLoaders {
+  ownCode(modules: readonly OwnModule[], file: string): void;
+  ownText(yaml: string, file: string, protocols: readonly ProtocolFile[]): void;
+  /** Registers the file of a protocol that a setting names. */
+  ownFork(modules: readonly OwnModule[], file: string): void;
+}
+
+export function ownCodeLoaders(engineOf: () => Pick<LiveEngine, 'register' | 'registerFork'>): OwnCodeLoaders {
+  return {
+    ownCode(modules, file) {
+      const scenario = scenarioIn(modules);
+      if (scenario !== undefined) engineOf().register({ ...scenario, file }, () => evaluateFiles([modules]));
+    },
+    ownText(yaml, file, protocols) {
+      const files = protocols.map(([, modules]) => modules);
+      engineOf().register(harness.readYamlScenario(yaml, file, protocolsIn(protocols)), () => evaluateFiles(files));
+    },
+    ownFork: (modules, file) => engineOf().registerFork(file, () => evaluateFiles([modules])),
+  };
 }

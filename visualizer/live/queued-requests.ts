@@ -6,8 +6,9 @@ import type { LiveRun } from '../../harness/index.js';
  * no event, so the position after them has the same event number as the position before them, and going to that number
  * stops before them. A further action would then start a branch without them.
  */
-export function keepQueuedRequests(simulation: LiveRun['simulation'], place: RunPosition, branch: number): void {
+export function keepQueuedRequests(simulation: LiveRun['simulation'], place: RunPosition): void {
   const { events } = simulation;
+  const branch = simulation.branch!.number;
   const requests = simulation.interventions.flatMap(({ afterEvent, afterTime: _, ...action }) =>
     afterEvent === events && action.do === 'request' ? [action] : [],
   );

@@ -52,7 +52,7 @@ const STRING_FIELDS: ReadonlySet<string> = new Set(['scenario', 'seed', 'bug', '
  * Repro fields that are not copied to the URL: metadata, results and `settings`. Each setting gets its own `set.NAME`
  * parameter instead.
  */
-const OMITTED_FIELDS: ReadonlySet<string> = new Set(['format', 'version', 'property', 'digest', 'online', 'settings']);
+const OMITTED_FIELDS: ReadonlySet<string> = new Set(['format', 'version', 'property', 'digest', 'origin', 'settings']);
 
 /**
  * Merges the query string into the URL fragment. If both contain a parameter, the fragment takes precedence. If neither

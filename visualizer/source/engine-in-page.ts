@@ -4,17 +4,16 @@ import type { EngineAnswer, EngineCall } from '../live/engine-worker.js';
 import type { LiveEngine } from '../live/live-engine.js';
 import { inflate } from './inflate.js';
 import { loadProtocolViews } from './protocol-views.js';
-import { readStored, writeStored } from './browser-storage.js';
+import type { Visit } from './visit.js';
 
 /** The `id` of the element that contains the engine's script. */
 const ENGINE_ELEMENT_ID = 'engine';
 
-/** The key under which the tab keeps the scripts that register dropped scenarios, by the scenarios' names. */
-const DROPPED_KEY = 'splitbrain dropped scenarios';
+/** The name under which a visit keeps its `DroppedScenarios`. */
+const DROPPED = 'dropped scenarios';
 
-function droppedScenarios(): Readonly<Record<string, string>> {
-  return JSON.parse(readStored('sessionStorage', DROPPED_KEY) ?? '{}') as Record<string, string>;
-}
+/** The scripts that register dropped scenarios, by the scenarios' names. */
+type DroppedScenarios = Readonly<Record<string, string>>;
 
 interface Waiting {
   resolve(value: never): void;
@@ -26,6 +25,7 @@ export class EngineInPage {
   private worker: Promise<Worker> | null = null;
   private readonly waiting = new Map<number, Waiting>();
   private calls = 0;
+  private dropped: DroppedScenarios = {};
 
   constructor(
     private readonly page: Document,
@@ -48,17 +48,25 @@ export class EngineInPage {
     if (!isRun(answer)) return answer;
     await loadProtocolViews(answer);
     // The engine adds the script only to the run of a dropped scenario. Later workers need it too.
-    if (answer.own !== undefined) {
-      const dropped = { ...droppedScenarios(), [answer.header.scenario]: answer.own };
-      writeStored('sessionStorage', DROPPED_KEY, JSON.stringify(dropped));
-    }
+    if (answer.own !== undefined) this.dropped = { ...this.dropped, [answer.header.scenario]: answer.own };
     return this.withOwnCode(answer);
+  }
+
+  /**
+   * Gives the engine the dropped scenarios that a visit had when it began, since a later file may have the same name. A new
+   * visit takes over those of the engine.
+   */
+  enter(visit: Visit): void {
+    const dropped = visit.read<DroppedScenarios>(DROPPED) ?? this.dropped;
+    if (JSON.stringify(dropped) !== JSON.stringify(this.dropped)) this.stop();
+    this.dropped = dropped;
+    visit.note(DROPPED, dropped);
   }
 
   /** Adds the code of a user's scenario to its run, which can then be re-executed here and in a saved page. */
   withOwnCode<Run extends PageRecord>(record: Run): Run {
     const { file, scenario } = record.header;
-    return file === undefined ? record : { ...record, own: droppedScenarios()[scenario] ?? this.own };
+    return file === undefined ? record : { ...record, own: this.dropped[scenario] ?? this.own };
   }
 
   /** Terminates the worker, for example when a run takes too long. The next call starts a new one. */
@@ -79,7 +87,7 @@ export class EngineInPage {
   private async start(): Promise<Worker> {
     const packed = this.page.getElementById(ENGINE_ELEMENT_ID)?.textContent.trim() ?? '';
     if (packed === '') throw new Error('this page was built without an engine');
-    const scripts = [await inflate(packed), ...Object.values(droppedScenarios()), this.own];
+    const scripts = [await inflate(packed), this.own, ...Object.values(this.dropped)];
     const program = new Blob([scripts.join('\n')], { type: 'text/javascript' });
     const address = URL.createObjectURL(program);
     const worker = new Worker(address);

@@ -81,6 +81,12 @@ function readEarlierRules(rules: unknown): Pick<AboutRun, 'earlierRules'> {
   return { earlierRules: typeof missingViolation === 'string' ? { missingViolation } : {} };
 }
 
+function readReplayOutcome(outcome: unknown): Pick<AboutRun, 'replayOutcome'> {
+  if (!isRecord(outcome) || typeof outcome['reason'] !== 'string') return {};
+  const verdict = outcome['verdict'] === 'violation' ? 'violation' : 'undecided';
+  return { replayOutcome: { verdict, reason: outcome['reason'] } };
+}
+
 function readAbout(about: unknown): Pick<PageRecord, 'about'> {
   if (!isRecord(about) || typeof about['summary'] !== 'string') return {};
   const { summary, teaches, expected, termName, sites, unrecovered, departures, lostCommits } = about;
@@ -90,6 +96,7 @@ function readAbout(about: unknown): Pick<PageRecord, 'about'> {
     ...(published === undefined ? {} : { published }),
     ...(typeof termName === 'string' ? { termName } : {}),
     ...readEarlierRules(about['earlierRules']),
+    ...readReplayOutcome(about['replayOutcome']),
     ...(areUnrecovered(unrecovered) ? { unrecovered } : {}),
     ...(areDepartures(departures) ? { departures } : {}),
     ...(areLostCommits(lostCommits) ? { lostCommits } : {}),
@@ -307,6 +314,7 @@ function readFooter(footer: unknown, events: readonly TraceEvent[], notices: str
     ...(isStrings(given['stalls']) ? { stalls: given['stalls'], warnings: given['stalls'] } : {}),
     ...(isStrings(given['warnings']) ? { warnings: given['warnings'] } : {}),
     ...(typeof given['whyUndecided'] === 'string' ? { whyUndecided: given['whyUndecided'] } : {}),
+    ...(typeof given['missingViolation'] === 'string' ? { missingViolation: given['missingViolation'] } : {}),
     ...(areLoads(given['parts']) ? { parts: given['parts'] } : {}),
   };
 }

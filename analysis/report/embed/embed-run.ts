@@ -1,4 +1,4 @@
-import type { EarlierRules } from '../../search/fuzz/page-parts.js';
+import type { EarlierRules, ReplayOutcome } from '../../search/fuzz/page-parts.js';
 import type { RunRecord, TraceEvent } from '../../../engine/index.js';
 import type { Departure } from '../../diagnosis/explain/departures.js';
 import type { ShownLostCommit } from '../../diagnosis/explain/lost-commits.js';
@@ -46,6 +46,7 @@ export interface AboutRun {
   /** The protocol's word for a period of leadership, such as "epoch" or "view". Omitted if the protocol uses "term". */
   readonly termName?: string;
   readonly earlierRules?: EarlierRules;
+  readonly replayOutcome?: ReplayOutcome;
   /** The parts that did not recover, starting with the one from which the failure spread. */
   readonly unrecovered?: readonly UnrecoveredPart[];
   /** The events at which the run leaves its protocol's fault model. */

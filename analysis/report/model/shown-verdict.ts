@@ -1,9 +1,32 @@
 import type { TraceFooter, RecordedViolation } from '../../../engine/index.js';
+import type { PageRecord } from '../embed/embed-run.js';
 import type { RunReport } from '../json/reports.js';
 
-/** Returns the sign for a recorded run. Its footer has the answer of `outcomeOf`. */
-export function shownVerdict({ verdict, whyUndecided }: TraceFooter): TraceFooter['verdict'] {
-  return whyUndecided === undefined ? verdict : 'undecided';
+/** The sign that a page gives a run. */
+export interface ShownOutcome {
+  readonly verdict: TraceFooter['verdict'];
+  /** Present if the run has no violation, and yet is not simply a pass. */
+  readonly reason?: string;
+}
+
+/**
+ * Returns the sign that the command gives a recorded run. A run without its scenario's expected violation fails, unless
+ * an intervention or a repro's plan has changed it.
+ *
+ * @param isVariation true if the run has other changes, after which its scenario's expectation does not hold
+ */
+export function shownOutcome(
+  { header, footer, about }: Pick<PageRecord, 'header' | 'footer' | 'about'>,
+  isVariation = false,
+): ShownOutcome {
+  const { verdict, whyUndecided, missingViolation } = footer;
+  if (about?.replayOutcome !== undefined) return about.replayOutcome;
+  const isChanged = isVariation || (header.plan ?? header.added) !== undefined;
+  if (missingViolation !== undefined && !isChanged)
+    return { verdict: 'violation', reason: `expected a violation of ${missingViolation}, but it did not occur` };
+  if (whyUndecided !== undefined) return { verdict: 'undecided', reason: whyUndecided };
+  if (missingViolation === undefined) return { verdict };
+  return { verdict, reason: 'this changed run lacks the expected violation' };
 }
 
 /**

@@ -24,14 +24,14 @@ const OURS = /^splitbrain(\/(engine|checkers|scenarios|fuzz|exercises|protocols\
 export function ownProgram(file: string): string | undefined {
   // A scenario from standard input has no file.
   if (!existsSync(file)) return undefined;
-  const yaml = isYaml(file) ? readText(file) : isScript(file) ? yamlOfScript(file) : null;
+  const yaml = yamlOf(file);
   if (yaml === undefined) return undefined;
   const name = JSON.stringify(shown(file));
   if (yaml === null) {
     const modules = bundled(file);
     return modules && `ownCode(${modules}, ${name});`;
   }
-  const protocols = [...new Set([...protocolFilesIn(yaml), ...checkFilesIn(yaml)])].map((written) => ({
+  const protocols = codeFilesIn(yaml).map((written) => ({
     written,
     modules: bundled(resolve(dirname(file), written)),
   }));
@@ -54,12 +54,48 @@ export function programOfRun(file: string | undefined, settings: Settings | unde
   return calls.includes(undefined) ? undefined : calls.join('\n');
 }
 
-/** Returns the source of a list of modules: the file, followed by its imports. */
-function bundled(file: string): string | undefined {
+/** Says why `programOfRun` has no script for a run, if an import is the reason. */
+export function whyNoProgram(file: string | undefined, settings: Settings | undefined): string | undefined {
+  const files = [
+    ...settingFiles(settings).map((path) => resolve(storedPath(path))),
+    ...(file === undefined || !existsSync(file) ? [] : codeFilesOf(file)),
+  ];
+  const imports = new Set(files.flatMap((path) => foreignImports(compiled(path))));
+  if (imports.size === 0) return undefined;
+  const names = [...imports].join(', ');
+  return `The code imports ${names}, which a browser does not have, so you cannot inject faults or try other seeds here.`;
+}
+
+function codeFilesOf(file: string): string[] {
+  const yaml = yamlOf(file);
+  return yaml === null ? [file] : codeFilesIn(yaml ?? '').map((written) => resolve(dirname(file), written));
+}
+
+/** Returns null for a file of code. */
+function yamlOf(file: string): string | null | undefined {
+  return isYaml(file) ? readText(file) : isScript(file) ? yamlOfScript(file) : null;
+}
+
+function codeFilesIn(yaml: string): string[] {
+  return [...new Set([...protocolFilesIn(yaml), ...checkFilesIn(yaml)])];
+}
+
+type CompiledModules = ReturnType<typeof compileModules>;
+
+function compiled(file: string): CompiledModules {
   const options = { moduleCache: false, fsCache: false };
   const transform = likeTsc(createJiti(import.meta.url, options).options.transform!);
-  const modules = compileModules([file], createJiti(import.meta.url, { ...options, transform }));
-  if (modules.some(({ externals }) => !externals.every((specifier) => OURS.test(specifier)))) return undefined;
+  return compileModules([file], createJiti(import.meta.url, { ...options, transform }));
+}
+
+function foreignImports(modules: CompiledModules): string[] {
+  return modules.flatMap(({ externals }) => externals.filter((specifier) => !OURS.test(specifier)));
+}
+
+/** Returns the source of a list of modules: the file, followed by its imports. */
+function bundled(file: string): string | undefined {
+  const modules = compiled(file);
+  if (foreignImports(modules).length > 0) return undefined;
   const isGoal = modules[0]!.code.includes(`exports.${ANSWER_EXPORT}`);
   const entries = modules.map(
     (module) => `[${isGoal ? hookedFunction(module) : asFunction(module.code)}, ${JSON.stringify(module.indices)}]`,

@@ -119,7 +119,7 @@ function isRepro(file: string): boolean {
 }
 
 async function writePage(file: string, htmlFile: string, executor: Executor): Promise<void> {
-  const { run } = await executor.submit({ ...QUIET_REPLAY, file, htmlFile });
+  const { run } = await executor.submit({ ...QUIET_REPLAY, file, htmlFile, isExport: true });
   if (run.notWritten !== undefined) throw new UsageError('too-large', `cannot export ${shown(file)} as HTML`);
 }
 

@@ -4,7 +4,6 @@ import {
   UsageError,
   type HostServices,
   type TraceFrame,
-  ReplayMismatch,
 } from '../../../engine/index.js';
 import { PURPOSE } from '../../../harness/run/purpose.js';
 import { inMacrotask } from '../../../base/node/macrotask.js';
@@ -14,18 +13,21 @@ import { withoutOutdatedFaults } from '../../../analysis/diagnosis/repro/outdate
 import { EARLIER_RULES_NOTE } from '../../../analysis/report/text/earlier-rules-text.js';
 import { upgradedHeader } from '../../../harness/stored/readers.js';
 import { isEarlier } from '../../../harness/stored/runtime-version.js';
-import { choicesByKey } from '../../../analysis/diagnosis/repro/repro-of-trace.js';
+import {
+  optionsOfTrace,
+  runTrace,
+  savedRunOfTrace,
+  type SavedRun,
+} from '../../../analysis/diagnosis/repro/run-trace.js';
 import { optionsOf, runRepro, scenarioOf } from '../../../analysis/diagnosis/repro/run-repro.js';
 import {
   runScenario,
-  type Added,
   type RunOptions,
   type RunPlan,
   type Scenario,
   type ScenarioRun,
   type Settings,
 } from '../../../harness/index.js';
-import { addedBy } from '../../../harness/check/added.js';
 import { planSchema } from '../../../harness/schema/schema.js';
 import type { Job, JobResults } from '../pool/jobs.js';
 import type { LoadScenario } from '../../input/loading/load.js';
@@ -39,7 +41,6 @@ import { drawableOutputs, forPage, type Outputs } from './run-outputs.js';
 import { refuseHistory } from '../../input/files/refuse-history.js';
 import { scenarioOfScript } from '../../input/files/script-file.js';
 import { linesOf, TextPieces } from '../../input/files/text-pieces.js';
-import { optionsToShow } from '../../../harness/check/scenario-run.js';
 import { isScript, storedPath } from '../../input/files/files.js';
 import type { ExecutionMode } from '../../../engine/config.js';
 import { differenceFrom, environmentNote } from './replay-difference.js';
@@ -100,9 +101,9 @@ async function executed(
   );
 }
 
-/** Returns the command that replays the job's file again, unless that is standard input. */
-function replayCommand({ file, settings }: ReplayJob): string | undefined {
-  return file === '-' ? undefined : fileLines(file, settings).reproduce;
+/** Returns the command that replays the job's file again, unless that is standard input or stays with the sender. */
+function replayCommand({ file, settings, isExport }: ReplayJob): string | undefined {
+  return file === '-' || isExport === true ? undefined : fileLines(file, settings).reproduce;
 }
 
 /** Returns a file's name for use in messages. */
@@ -126,40 +127,24 @@ async function replayTrace(
   const located = withLocatedScenario(header, job.file);
   const known = await scenarioNamedIn(name, located, load);
   const scenario = header.plan === undefined ? known : scenarioOf(known, { plan: header.plan as RunPlan });
-  const common = {
-    seed: header.seed,
-    ...optionsToShow(footer.violations[0]?.property),
-    host,
-    ...(header.bug === undefined ? {} : { bug: header.bug }),
-    ...addedBy((header.added ?? {}) as Added),
-    ...(footer.ending === 'stopped' ? { online: true } : {}),
-  };
+  const common = { ...optionsOfTrace(trace), host };
   const page = await forPage(scenario, job.htmlFile, host, located.settings, replayCommand(job));
   const outputs = await inMacrotask(() => withFileErrors(name, null, () => drawableOutputs(job, scenario, common)));
-  const options = { ...common, ...outputLevel(outputs) };
-  const record = job.traceFile !== undefined;
-  const replay = trace.choices === null ? {} : { choices: { replay: trace.choices, record } };
+  const options = { ...outputLevel(outputs), choices: { record: job.traceFile !== undefined } };
   let mismatch: string | null = null;
-  const choicesOf = (failed: ScenarioRun): Outputs['choices'] =>
-    mismatch === null ? choicesToRepeat(failed, trace, common).choices : undefined;
-  let run: ScenarioRun;
-  try {
-    run = await executed(job, host, choicesOf, (services) =>
-      withFileErrors(name, null, () => runScenario(scenario, { ...options, ...replay, host: services })),
-    );
-  } catch (error) {
-    if (!(error instanceof ReplayMismatch)) throw error;
-    mismatch = error.message;
-    // Run again without the recorded choices, to find the first event that differs.
-    run = await executed(job, host, choicesOf, (services) => runScenario(scenario, { ...options, host: services }));
-  }
+  const choicesOf = (shown: ScenarioRun): SavedRun => silently(() => savedRunOfTrace(shown, trace, { host }));
+  const run = await executed(job, host, choicesOf, (services) => {
+    const replayed = withFileErrors(name, null, () => runTrace(scenario, trace, { ...options, host: services }));
+    ({ mismatch } = replayed);
+    return replayed.run;
+  });
   const isSame = mismatch === null && run.result.digest === footer.digest;
   const difference = isSame ? null : differenceFrom(trace, text, run, mismatch);
   const notes =
     options.executionMode === 'direct'
       ? []
       : executionModeNote(run, () => runScenario(scenario, { ...common, ...PURPOSE.verdict }));
-  const chosen = outputs.htmlFile === undefined ? {} : await inMacrotask(() => choicesToRepeat(run, trace, common));
+  const chosen = outputs.htmlFile === undefined ? {} : { choices: await inMacrotask(() => choicesOf(run)) };
   const written = { ...outputs, ...page, ...chosen, notes, difference: traceNotice(difference) };
   return {
     file: job.file,
@@ -188,16 +173,6 @@ function refuseRealTime({ header }: TraceFrame, file: string): void {
     const message = `cannot replay ${nameOf(file)}: its nodes ran as child processes in real time, not from a seed`;
     throw new UsageError('real-time', message, `to view the recording, use: ${fileLines(file).look}`);
   }
-}
-
-/**
- * A trace does not say which choices its repro overrode. If its seed alone gives another run, explaining the failure
- * needs all the recorded choices.
- */
-function choicesToRepeat(run: ScenarioRun, { choices }: TraceFrame, options: RunOptions): Pick<Outputs, 'choices'> {
-  if (choices === null || run.verdict !== 'violation') return {};
-  const { digest } = silently(() => runScenario(run.scenario, { ...options, ...PURPOSE.verdict })).result;
-  return digest === run.result.digest ? {} : { choices: { overrides: choicesByKey(choices) } };
 }
 
 interface LoadedRepro {
@@ -383,7 +358,7 @@ function withFileErrors<T>(file: string, text: string | null, run: () => T): T {
   try {
     return run();
   } catch (error) {
-    throw error instanceof ReplayMismatch ? error : locatedInFile(error, file, text);
+    throw locatedInFile(error, file, text);
   }
 }
 

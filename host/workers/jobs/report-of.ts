@@ -9,7 +9,7 @@ import { measuredParts } from '../../../analysis/report/model/parts.js';
 import { storyOf, storyOfFaults, STORY_KINDS } from '../../../analysis/report/model/story.js';
 import { serviceOf, summaryOf, type ScenarioRun, type Settings } from '../../../harness/index.js';
 import { disabledBugOfRun } from '../../../harness/check/disabled-bug.js';
-import { notesOf } from '../../../harness/run/notes.js';
+import { notesOfRun } from '../../../harness/run/notes.js';
 import { fuzzerNotes, planNotes } from '../../../harness/run/plan-notes.js';
 import { clientsOf } from '../../../harness/run/run.js';
 import { partOfNode } from '../../../engine/layout/parts-of.js';
@@ -114,11 +114,7 @@ function notesReport(run: ScenarioRun, ofCommand: readonly string[]): Pick<RunRe
     ...planNotes(run, ofFuzzer),
     ...ofTheorem,
     ...tornElementNotes(run),
-    ...notesOf(
-      run.result,
-      run.scenario.faults?.length ?? 0,
-      run.coverage.some(({ code }) => code === 'written-fault'),
-    ),
+    ...notesOfRun(run),
   ];
   const settingNotes = [...ofFuzzer, ...ofTheorem];
   return { notes, ...(settingNotes.length > 0 && { settingNotes }) };

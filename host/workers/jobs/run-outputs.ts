@@ -30,7 +30,7 @@ import { previewRun } from '../../../harness/run/run.js';
 import { traceLayout } from '../../../harness/run/trace-layout.js';
 import { modelOf } from '../../../harness/schema/scenario.js';
 import type { PageParts } from '../../../analysis/search/fuzz/page-parts.js';
-import type { Repro } from '../../../analysis/diagnosis/index.js';
+import type { SavedRun } from '../../../analysis/diagnosis/repro/run-trace.js';
 import { withLineEnds } from '../../input/files/files.js';
 import { writeOutput } from '../../output/write-output.js';
 import { secretMask, withoutSecrets } from '../secret-settings.js';
@@ -59,8 +59,8 @@ export interface Outputs extends RunOutputs {
   readonly latencyPage?: (props: LatencyPageProps) => string;
   /** Renders the HTML report that is written to `evidenceFile`. */
   readonly verdictPage?: (data: EvidenceData, program: string) => string;
-  /** The overridden choices, if the run comes from a repro. */
-  readonly choices?: Pick<Repro, 'overrides' | 'others'>;
+  /** The overridden choices and the recorded result, if the run comes from a repro or a trace. */
+  readonly choices?: SavedRun;
   /** Whether to report where the slowest requests spent their time. */
   readonly slowest?: boolean;
   /** Whether the user has asked for all console output. */
@@ -89,10 +89,10 @@ export async function forPage(
   const { pageParts } = await import('../../../analysis/search/fuzz/page-parts.js');
   const { recordNarration } = await import('../../../analysis/report/model/captions/record-narration.js');
   const isBuiltIn = file === undefined && settingFiles(given).length === 0;
-  const own =
-    isBuiltIn || !nodeKindOf(protocol).runsInBrowser
-      ? undefined
-      : (await import('../../input/loading/own-program.js')).programOfRun(file, given);
+  const bundler =
+    isBuiltIn || !nodeKindOf(protocol).runsInBrowser ? undefined : await import('../../input/loading/own-program.js');
+  const own = bundler?.programOfRun(file, given);
+  const readOnly = own === undefined ? bundler?.whyNoProgram(file, given) : undefined;
   const { explainForPage } = await import('./explain-for-page.js');
   const isLive = nodeKindOf(protocol).runsInBrowser && (isBuiltIn || own !== undefined);
   return {
@@ -100,6 +100,7 @@ export async function forPage(
       ...pageParts(run, settings, choices),
       ...recordNarration(run),
       ...(own === undefined ? {} : { own }),
+      ...(readOnly === undefined ? {} : { readOnly }),
       ...(replay === undefined ? {} : { replay }),
       ...explainForPage(run, choices ?? {}, host, isLive),
     }),
@@ -201,7 +202,7 @@ export function writeOutputs(
       header,
       events: run.result.trace!.events(),
       footer,
-      reproduce,
+      ...(outputs.isExport !== true && { reproduce }),
       difference,
       ...parts,
       ...readOnly,

@@ -61,6 +61,8 @@ export interface RunOutputs {
   readonly traceLevel?: 'events' | 'states';
   readonly historyFile?: string | undefined;
   readonly htmlFile?: string | undefined;
+  /** True if the page is for another person, to whom a command with the path of a local file is of no use. */
+  readonly isExport?: boolean;
   readonly colour: boolean;
   readonly columns: number;
 }

@@ -67,7 +67,8 @@ describe('a failure that only earlier rules allow', () => {
     engine.register(await loadScenario(place.path('halves.mjs')));
     const { about, repro } = engine.open(read('repro.json'));
     expect(about.earlierRules).toEqual({ missingViolation: 'No Majority' });
-    expect(engine.open(repro).about.earlierRules).toBeUndefined();
+    // An export must not make the failure look fixed.
+    expect(engine.open(repro).about.earlierRules).toEqual(about.earlierRules);
   });
 
   it.each([

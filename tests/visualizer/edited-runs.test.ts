@@ -1,5 +1,6 @@
 // The page's engine with a user's protocol, before and after an edit.
 
+import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { PageRecord } from '../../analysis/report/embed/embed-run.js';
 import { shownOutcome } from '../../analysis/report/model/shown-verdict.js';
@@ -92,6 +93,16 @@ describe('a shrunk repro', () => {
     const engine = engineFor(REPLICAS);
     const { footer, difference } = engine.read(engine.openSaved(STALE_READ).repro, 'stale.json') as PageRecord;
     expect([footer.ending, footer.verdict, difference]).toEqual(['stopped', 'violation', undefined]);
+  });
+
+  it('has a trace that can be explained, forked and exported', async () => {
+    const engine = engineFor(REPLICAS);
+    await place.run(['replay', place.write('stale.json', STALE_READ), '--trace', 'stale.jsonl']);
+    const { footer, repro } = engine.read(readFileSync(place.path('stale.jsonl'), 'utf8'), 'stale.jsonl') as PageRecord;
+    const { digest } = engine.openSaved(STALE_READ).footer;
+    expect([footer.digest, engine.openSaved(repro!).footer.digest]).toEqual([digest, digest]);
+    expect(engine.keySteps(repro!).keySteps).not.toEqual([]);
+    expect(engine.change(repro!, { event: 4 }, [{ do: 'crash', target: 'n1' }]).sameEvents).toBe(4);
   });
 
   it('has other runs with other seeds, each of which opens as it was listed', () => {

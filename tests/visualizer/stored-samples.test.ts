@@ -10,11 +10,12 @@ import { fileKind } from '../../analysis/diagnosis/repro/file-kind.js';
 import type { PageRecord } from '../../analysis/report/embed/embed-run.js';
 import { shownOutcome } from '../../analysis/report/model/shown-verdict.js';
 import { Workplace } from '../host/cli/workplace.js';
-import { NIGHTLY, optional } from '../optional.js';
+import { NIGHTLY } from '../optional.js';
+import { dataSet } from '../outside-data/data-set.js';
 import { engineWith, recordIn } from './engine-of-page.js';
 
 const GOLDEN = fileURLToPath(new URL('../golden', import.meta.url));
-const OF_ALL_RELEASES = fileURLToPath(new URL('../../../shared/compat/stored', import.meta.url));
+const ofAllReleases = dataSet('stored', 'compat');
 
 function textOf(file: string): string {
   const bytes = readFileSync(file);
@@ -82,8 +83,6 @@ function testSamples(root: string, countMin: number): void {
 
 describe('the samples in tests/golden', () => testSamples(GOLDEN, 15));
 
-describe(
-  'the samples of all releases',
-  existsSync(OF_ALL_RELEASES) ? NIGHTLY : optional('../shared/compat/stored', false),
-  () => testSamples(OF_ALL_RELEASES, 50),
+describe('the samples of all releases', ofAllReleases.ifPresent.skip ? ofAllReleases.ifPresent : NIGHTLY, () =>
+  testSamples(ofAllReleases.path, 50),
 );

@@ -87,8 +87,7 @@ export function App(props: AppProps): JSX.Element {
         notices={[
           ...savedRunNotices(record),
           ...warnings,
-          // Inspect has this in its summary, and the Stage has no other room for it.
-          ...(isStage && record.readOnly !== undefined ? [record.readOnly] : []),
+          ...readOnlyNotices(record, isStage),
           ...missing,
           ...props.notices,
           ...(isFree ? (props.record.notes ?? []) : []),
@@ -140,6 +139,11 @@ function savedRunNotices({ about, difference }: PageRecord): string[] {
   const { missingViolation } = about.earlierRules;
   if (missingViolation === undefined) return [EARLIER_RULES_NOTE, ...differences];
   return [`the saved run violated ${missingViolation}, and this one does not; ${NO_EVIDENCE_OF_FIX}`, ...differences];
+}
+
+/** Inspect has the reason in its summary, for which the Stage has no room. */
+function readOnlyNotices({ readOnly }: PageRecord, isStage: boolean): string[] {
+  return isStage && readOnly !== undefined ? [readOnly] : [];
 }
 
 function Notices({ notices }: { readonly notices: readonly string[] }): JSX.Element | null {

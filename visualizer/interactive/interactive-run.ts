@@ -101,16 +101,7 @@ export function makeInteractiveRun(
       isBusy.value = false;
     }
   };
-  const fork = async (from: Branch, change: Change): Promise<Branch> => {
-    const { record, ...point } = await engine.call(
-      'change',
-      from.record.repro,
-      change.place,
-      change.actions,
-      takesOver,
-    );
-    return { record: engine.withOwnCode(record), fork: { from, change, ...point } };
-  };
+  const fork: InteractiveRun['fork'] = (from, change) => forkedBranch(engine, from, change, takesOver);
   return {
     branches,
     shown,
@@ -125,10 +116,7 @@ export function makeInteractiveRun(
         return { record: await engine.call('open', repro), fork: null, label };
       }),
     pairedRun: (other) => engine.call('pairedRun', shown.peek().record.repro, other),
-    async pending(place) {
-      await checkDigest();
-      return engine.call('pending', shown.value.record.repro, place);
-    },
+    pending: (place) => checkDigest().then(() => engine.call('pending', shown.value.record.repro, place)),
     possible: (place, actions) => engine.call('possible', shown.peek().record.repro, place, actions, takesOver),
     keySteps: () => engine.call('keySteps', shown.peek().record.repro),
     comparison: () => engine.call('comparison', shown.peek().record.repro),
@@ -144,6 +132,11 @@ export function makeInteractiveRun(
     restart: async (repro, changed) => (await engine.call('restart', repro, changed)).repro,
     stop: () => engine.stop(),
   };
+}
+
+async function forkedBranch(engine: EngineInPage, from: Branch, change: Change, takesOver: boolean): Promise<Branch> {
+  const { record, ...point } = await engine.call('change', from.record.repro, change.place, change.actions, takesOver);
+  return { record: engine.withOwnCode(record), fork: { from, change, ...point } };
 }
 
 /** Returns a function that opens the run in the engine on first use, and verifies that it has the recorded digest. */

@@ -12,7 +12,6 @@ import { ANSWER_EXPORT, withOwnInstances } from '../../teaching/exercises/own-in
 import { isProtocol } from '../../harness/schema/is-protocol.js';
 import type { Evaluation } from '../../harness/instances/reloaded-protocols.js';
 import type { ProtocolFinder } from '../../harness/schema/yaml.js';
-import type { LiveEngine } from './live-engine.js';
 
 /** The splitbrain modules that user code can import in the browser. */
 const OURS: Readonly<Record<string, unknown>> = {
@@ -68,7 +67,12 @@ export interface OwnCodeLoaders {
   ownFork(modules: readonly OwnModule[], file: string): void;
 }
 
-export function ownCodeLoaders(engineOf: () => Pick<LiveEngine, 'register' | 'registerFork'>): OwnCodeLoaders {
+interface OwnCodeRegistry {
+  register(scenario: harness.Scenario, evaluate: () => Evaluation): void;
+  registerFork(file: string, evaluate: () => Evaluation): void;
+}
+
+export function ownCodeLoaders(engineOf: () => OwnCodeRegistry): OwnCodeLoaders {
   return {
     ownCode(modules, file) {
       const scenario = scenarioIn(modules);

@@ -8,10 +8,10 @@ import { openRun, type LiveRun, type RunOptions } from '../../harness/index.js';
 import { withCurrentLabel } from '../../harness/stored/runtime-version.js';
 import { isIntroductionName } from '../../scenarios/introductions.js';
 import { continuedRepro } from '../interactive/changed-repro.js';
-import { endScript, engineActions, isPossible, leaveScript } from './engine-actions.js';
+import { endScript, engineActions, isPossible, leaveScript } from '../../analysis/report/model/engine-actions.js';
 import type { KnownScenarios, LoadedRun } from './known-scenarios.js';
 import { keepQueuedRequests } from './queued-requests.js';
-import { roomForAction, type BranchPosition } from './room-for-action.js';
+import { roomForAction, type BranchPosition } from '../../analysis/report/model/room-for-action.js';
 import { WITH_STATES } from './run-records.js';
 
 type Simulation = LiveRun['simulation'];

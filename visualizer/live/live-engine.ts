@@ -29,7 +29,7 @@ import { withNodesOfState, withoutSplitVote } from './nodes-of-state.js';
 import { otherSeed, type SeedVerdict } from './other-seed.js';
 import type { PairedRun } from './paired-run.js';
 import { retimedRepro } from './retimed-repro.js';
-import { withDuration } from './room-for-action.js';
+import { withDuration } from '../../analysis/report/model/room-for-action.js';
 import { derivedRecord, savedRecord, type LiveRecord } from './run-records.js';
 import { setupOf, type RunSetup } from './run-setup.js';
 import { shrunkFailure } from './shrunk-failure.js';

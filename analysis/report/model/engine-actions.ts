@@ -1,5 +1,5 @@
-import type { HandAction, Intervention, Simulation, TraceEvent } from '../../engine/index.js';
-import type { MessageAction, PageAction } from '../../analysis/report/model/page-action.js';
+import type { HandAction, Intervention, Simulation, TraceEvent } from '../../../engine/index.js';
+import type { MessageAction, PageAction } from './page-action.js';
 
 /** A Bully follower needs two timeouts to start an election: one to probe the coordinator, and one for the answer. */
 const TIMEOUTS_MAX = 2;

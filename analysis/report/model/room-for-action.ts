@@ -1,6 +1,6 @@
-import type { Repro } from '../../analysis/diagnosis/index.js';
-import { seconds, type RunPosition } from '../../engine/index.js';
-import type { LiveRun } from '../../harness/index.js';
+import type { Repro } from '../../diagnosis/index.js';
+import { seconds, type RunPosition } from '../../../engine/index.js';
+import type { LiveRun } from '../../../harness/index.js';
 
 /** An action in this last fraction of a run's duration makes the run longer. */
 const LAST_FRACTION = 0.1;

@@ -57,6 +57,8 @@ export interface Narration<P> extends Omit<ProtocolNarration<P>, 'caption' | 'co
   isUncommitted?(node: PicturedNode<P>, key: string): boolean;
   /** True if a node is not among the first `replicas` nodes for a key, so that it stores the key only for another. */
   isStandIn?(node: PicturedNode<P>, key: string, replicas: number): boolean;
+  /** The name of the fact that a node shows inside itself, if the picture has no room for its facts. */
+  readonly mainFact?: string;
   /** True if the facts make the rows of the figure unnecessary on the Stage. */
   readonly hidesRows?: boolean;
   /**
@@ -111,11 +113,16 @@ export type Assumption =
 export type Conclusion<P> = (
   nodes: readonly PicturedNode<P>[],
   marks: readonly NarratedMark[],
-  faults: LastingFaults,
+  faults: LastingFaults<P>,
 ) => string | null;
 
 /** The effects of faults that the states of the nodes do not show. */
-export interface LastingFaults {
+export interface LastingFaults<P = unknown> {
+  /**
+   * Returns the states of the nodes just before each crash. A crash can remove the only record of a commit, which stays
+   * a commit nonetheless.
+   */
+  readonly beforeCrashes: () => readonly (readonly PicturedNode<P>[])[];
   /** The nodes that have lied or had a twin. A conclusion is not given the twins themselves. */
   readonly byzantine: readonly string[];
   /** True if the run has had no fault, and has lost no message. */

@@ -5,12 +5,12 @@ import { sameValue, showValue } from '../parts/values.js';
 import { acceptorsIn, type AcceptorState, type Paxos } from './shape.js';
 
 /** States which value is chosen and whether it must stay so, or else why none has been learned. */
-export const paxosConclusion: Conclusion<Paxos> = (nodes, marks, { reachedBy, wiped }) => {
+export const paxosConclusion: Conclusion<Paxos> = (nodes, marks, { reachedBy, wiped, beforeCrashes }) => {
   const ids = acceptorsIn(nodes).map(({ id }) => id);
   // A node of a given state has learned its value without a mark.
   const known = nodes.find(({ durable }) => durable.outcome !== null)?.durable.outcome ?? undefined;
   const learned = marks.find(({ name }) => name === 'learned')?.detail['val'] ?? known;
-  const chosen = learned ?? majorityVote(nodes)?.maxVal;
+  const chosen = learned ?? [nodes, ...beforeCrashes()].map(majorityVote).find((vote) => vote !== undefined)?.maxVal;
   if (chosen === undefined) {
     if (!ids.some((id) => includesMajority(reachedBy(id), ids)))
       return 'No node has learned a value. No majority can communicate, and a minority must never choose';

@@ -5,8 +5,8 @@ import type { Raft } from './shape.js';
 type Server = RunningNode<Raft>;
 
 /** States who can commit new entries, and how many servers store the last committed one. */
-export const raftConclusion: Conclusion<Raft> = (nodes, _, { reachedBy }) => {
-  const alive = nodes.filter((node): node is Server => node.volatile !== null);
+export const raftConclusion: Conclusion<Raft> = (nodes, _, { reachedBy, beforeCrashes }) => {
+  const alive = nodes.filter(isRunning);
   const leaders = alive.filter(({ volatile }) => volatile.role === 'leader');
   const leader = leaders.find((one) => {
     // A server that is in a later term rejects the leader's entries.
@@ -19,7 +19,7 @@ export const raftConclusion: Conclusion<Raft> = (nodes, _, { reachedBy }) => {
     );
   });
   const stale = leaders.find((one) => one !== leader);
-  const stored = storageText(nodes, alive);
+  const stored = storageText(nodes, [...alive, ...beforeCrashes().flat().filter(isRunning)]);
   if (!alive.some((one) => includesMajority(reachedBy(one.id), votersOf(one))))
     return sentences('No majority can communicate, so no new write can be committed', stored);
   return sentences(
@@ -29,6 +29,10 @@ export const raftConclusion: Conclusion<Raft> = (nodes, _, { reachedBy }) => {
     stored,
   );
 };
+
+function isRunning(node: PicturedNode<Raft>): node is Server {
+  return node.volatile !== null;
+}
 
 export function votersOf({ volatile }: Server): readonly string[] {
   return volatile.configurations.at(-1)?.configuration.voters ?? [];
@@ -45,10 +49,11 @@ export function holdersOf(nodes: readonly PicturedNode<Raft>[], index: number, t
     .map(({ id }) => id);
 }
 
-function storageText(nodes: readonly PicturedNode<Raft>[], alive: readonly Server[]): string | null {
-  const index = Math.max(0, ...alive.map(({ volatile }) => volatile.commitIndex));
+/** @param witnesses states of running servers, now or earlier, because `commitIndex` does not survive a crash */
+function storageText(nodes: readonly PicturedNode<Raft>[], witnesses: readonly Server[]): string | null {
+  const index = Math.max(0, ...witnesses.map(({ volatile }) => volatile.commitIndex));
   if (index === 0) return null;
-  const witness = alive.find(({ volatile }) => volatile.commitIndex === index)!;
+  const witness = witnesses.find(({ volatile }) => volatile.commitIndex === index)!;
   const term =
     witness.durable.log.find((entry) => entry.index === index)?.term ?? witness.durable.snapshot?.lastIncludedTerm;
   const holders = holdersOf(nodes, index, term);

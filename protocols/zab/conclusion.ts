@@ -5,9 +5,9 @@ import type { Zab } from './shape.js';
 import { compareZxids, showZxid } from './zxid.js';
 
 /** States who can commit new transactions, and how many nodes store the last delivered one. */
-export const zabConclusion: Conclusion<Zab> = (nodes, _, { reachedBy }) => {
+export const zabConclusion: Conclusion<Zab> = (nodes, _, { reachedBy, beforeCrashes }) => {
   const ids = nodes.map(({ id }) => id);
-  const stored = storageText(nodes);
+  const stored = storageText(nodes, [...nodes, ...beforeCrashes().flat()]);
   if (!ids.some((id) => includesMajority(reachedBy(id), ids)))
     return sentences('No majority can communicate, so no new write can be committed', stored);
   const leader = nodes.find(({ id, volatile }) => {
@@ -25,10 +25,11 @@ export const zabConclusion: Conclusion<Zab> = (nodes, _, { reachedBy }) => {
   );
 };
 
-function storageText(nodes: readonly PicturedNode<Zab>[]): string | null {
-  const index = Math.max(...nodes.map(({ volatile }) => volatile?.delivered ?? 0));
+/** @param witnesses states of the nodes, now or earlier, because `delivered` does not survive a crash */
+function storageText(nodes: readonly PicturedNode<Zab>[], witnesses: readonly PicturedNode<Zab>[]): string | null {
+  const index = Math.max(...witnesses.map(({ volatile }) => volatile?.delivered ?? 0));
   if (index === 0) return null;
-  const zxid = zxidAt(nodes.find(({ volatile }) => volatile?.delivered === index)!.durable.history, index);
+  const zxid = zxidAt(witnesses.find(({ volatile }) => volatile?.delivered === index)!.durable.history, index);
   if (zxid === undefined) return null;
   const holders = nodes.filter(({ durable: { history } }) => {
     const own = zxidAt(history, index);

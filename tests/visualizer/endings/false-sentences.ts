@@ -14,6 +14,8 @@ export interface Truth<P> extends Pick<PlayedRun, 'run'> {
   /** True if both nodes are running, and messages pass in both directions. */
   readonly talk: (a: string, b: string) => boolean;
   readonly events: (name: string) => readonly { readonly node: string; readonly body: Record<string, Plain> }[];
+  /** The nodes at the end, and as they were just before each crash. The engine no longer holds those, so they come from the trace. */
+  readonly moments: readonly (readonly NodeView<P>[])[];
   readonly count: (holds: (node: NodeView<P>) => boolean) => number;
   readonly isMajority: (holds: (node: NodeView<P>) => boolean) => boolean;
   /** True if a list such as `n1 and n2` names exactly the nodes for which `holds` is true. */
@@ -61,9 +63,16 @@ export function falseSentences<P>(played: PlayedRun, own: Meanings<P>): string[]
     );
 }
 
-function truthOf<P>({ simulation, run }: PlayedRun): Truth<P> {
+function recordedNodes<P>({ states }: PlayedRun['model'], at: number): NodeView<P>[] {
+  return [...states.at(at)]
+    .filter(([id, { state }]) => state !== undefined && !id.endsWith("'"))
+    .map(([id, { status, state }]) => ({ id, up: status !== 'down', ...(state as object) }) as NodeView<P>);
+}
+
+function truthOf<P>({ simulation, run, model }: PlayedRun): Truth<P> {
   const table = simulation.system.nodes;
   const nodes = Array.from({ length: table.originals }, (_, i) => table.view(i) as unknown as NodeView<P>);
+  const earlier = model.events.flatMap(({ kind }, at) => (kind === 'crash' ? [recordedNodes<P>(model, at - 1)] : []));
   const status = (id: string): string => statusOf(simulation, id);
   const sends = (a: string, b: string): boolean =>
     status(a) === 'up' && (a === b || simulation.link(a, b).cut === null);
@@ -71,6 +80,7 @@ function truthOf<P>({ simulation, run }: PlayedRun): Truth<P> {
     run,
     nodes,
     status,
+    moments: [nodes, ...earlier],
     isHonest: (id) => table.byzantine[table.index(id)] === 0,
     node: (name) => nodes.find(({ id }) => id === name)!,
     talk: (a, b) => sends(a, b) && sends(b, a),

@@ -18,7 +18,8 @@ function stored<P>(
   isMajority: boolean,
 ): Meanings<P>[string] {
   return (t, index, count, total) => {
-    const [witness] = t.nodes.filter(({ up }) => up).toSorted((a, b) => committedOf(b) - committedOf(a));
+    const running = t.moments.flat().filter(({ up }) => up);
+    const [witness] = running.toSorted((a, b) => committedOf(b) - committedOf(a));
     if (witness === undefined || committedOf(witness) !== Number(index)) return false;
     const stores = (node: NodeView<P>): boolean =>
       equal(logOf(node)[Number(index) - 1], logOf(witness)[Number(index) - 1]);
@@ -54,9 +55,9 @@ const zabStored =
       (n) => n.volatile.delivered,
       isMajority,
     );
-    const indexes = t.nodes.map(({ durable }) =>
-      durable.history.txns.findIndex(({ zxid }) => `${zxid.epoch}.${zxid.counter}` === named),
-    );
+    const indexes = t.moments
+      .flat()
+      .map(({ durable }) => durable.history.txns.findIndex(({ zxid }) => `${zxid.epoch}.${zxid.counter}` === named));
     return holds(t, String(1 + Math.max(...indexes)), ...counts);
   };
 const isEstablished = (t: Truth<Zab>, { id, volatile }: NodeView<Zab>): boolean =>
@@ -215,6 +216,9 @@ const pbft: Meanings<Pbft> = {
   'The honest (.+) (?:has|have) executed the log up to number (\\d+)': (t, list, last) =>
     t.areExactly(list, (n) => executedOf(t, n) === Number(last)) &&
     t.nodes.every((n) => executedOf(t, n) <= Number(last)),
+  'Number (\\d+) was executed, but every honest replica that executed it has been wiped': (t, last) =>
+    t.moments.flat().some((n) => executedOf(t, n) === Number(last)) &&
+    t.nodes.every((n) => executedOf(t, n) < Number(last)),
   'No honest replica has a record of an executed request': (t) => t.nodes.every((n) => executedOf(t, n) === 0),
   'PBFT is safe with at most 1 of 4 replicas Byzantine or wiped, not ([2-4])': (t, count) =>
     faultyIn(t) === Number(count),

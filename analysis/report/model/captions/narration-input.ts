@@ -104,10 +104,18 @@ export function narratedConclusion(
     conclusion(picturedNodes(nodes, images), marks, {
       byzantine: byzantineAt(model, at).filter((id) => nodes.includes(id)),
       wiped,
+      beforeCrashes: () => crashesOf(model, nodes, at).map((crash) => picturedNodes(nodes, states.at(crash - 1))),
       sent: sentBetweenFaults(model, nodes, at),
       isUndisturbed: !events.some(({ kind }, i) => (kind === 'fault' || kind === 'drop') && i <= at),
       reachedBy: (node) => reachedAt(model, node, at),
     }) ?? undefined
+  );
+}
+
+/** Returns the positions, up to `at`, at which one of the nodes went down. */
+function crashesOf({ events }: RunModel, nodes: readonly string[], at: number): number[] {
+  return events.flatMap(({ kind, node }, position) =>
+    (kind === 'crash' || kind === 'halt') && position <= at && nodes.includes(node!) ? position : [],
   );
 }
 

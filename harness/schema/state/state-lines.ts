@@ -3,6 +3,7 @@ import { jsonOr } from '../../../checkers/values.js';
 import { isRecord, type UnknownRecord } from '../../../base/objects.js';
 import { excerpt, type Problem } from '../../fields/problems.js';
 import { name, plain } from '../../fields/schema-parts.js';
+import { withNamedCells } from './markdown-table.js';
 import { isHeading, namedLine } from './named-line.js';
 
 const LINE_CHARS_MAX = 10_000;
@@ -73,7 +74,7 @@ function nodeOfEntry([id, value]: [string, string | number | null | UnknownRecor
 
 function nodesOfText(text: string): WrittenNode[] {
   const nodes = new Map<string, WrittenNode>();
-  const lines = text.split('\n');
+  const lines = withNamedCells(text.split('\n'));
   for (const [index, line] of lines.entries()) {
     if (/^\s*(#|$)/.test(line)) continue;
     const fail: WrittenNode['fail'] = (message, path = []) => {

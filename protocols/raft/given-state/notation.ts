@@ -112,6 +112,8 @@ function readServer(line: StateLine, lines: readonly StateLine[]): Server {
     if (/^candidate$/i.test(role)) server.votedFor = line.id;
     if (term !== undefined) server.term = Number(term);
   };
+  // A figure may name a row by its role, as in `Leader (term 5): 1 3`.
+  readRole(line.id, undefined);
   // In `1 1 2 leader`, the comma after the log is missing.
   const clauses = line.clauses.flatMap(
     (clause) =>

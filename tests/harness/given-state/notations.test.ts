@@ -27,6 +27,11 @@ it.each([
     'S1: 1 2 4, term 5 / S2: 1 2 4, term 5 / S3: 1 2 4, term 5 / S4: 1 / S5: 1 3, leader of term 5',
     'Election Restriction',
   ],
+  [
+    'raft',
+    'S1: 1 2 4, term 5 / S2: 1 2 4, term 5 / S3: 1 2 4, term 5 / S4: 1, term 5 / Leader (term 5): 1 3',
+    'Election Restriction',
+  ],
   ['raft', 'a: 1 / b: 2 / c: 3', 'Election Restriction'],
   ['raft', 'a: 1 2, committed 2 / b: 1 2 / c: 1, leader of term 3', 'Leader Completeness'],
   ['raft', 'a: 1 2, term 4, committed 2 / b: 1 2 / c: 1 3', 'Leader Completeness'],
@@ -117,6 +122,28 @@ it('gives no verdict on a state with too many ways to complete it', () => {
 it.each([
   ['raft', 'S1: 1, 1, 2 / S2: 1,1, term 2', 'S1: 1 1 2 / S2: 1 1'],
   ['raft', '\t1\t2\t3 / S1\t1\t1\t2\tleader / S2\t1\t1\t\r', 'S1: 1 1 2, leader / S2: 1 1'],
+  [
+    'raft',
+    '| Server | Log | Term | Voted for | Role | / |---|---|--:|---|---| / | S1 | 1 2 | 3 | S1 | leader | / | S2 | 1 | 3 | S1 | | / | S3 | - | 2 | - | down |',
+    'S1: 1 2, term 3, leader / S2: 1, term 3, voted for S1 / S3: term 2, voted for nobody, down',
+  ],
+  [
+    'raft',
+    'Node | 1 | 2 | **currentTerm** / --- | --- | --- | --- / A | 1 | 1 | 4 / B | 1 | | 4',
+    'A: 1 1, term 4 / B: 1, term 4',
+  ],
+  ['raft', '| S1 | 1 2 | / |---|---| / | S2 | 1 |', 'S1: 1 2 / S2: 1'],
+  [
+    'paxos',
+    '| | Promised | Accepted | / |--|--|--| / | A | 2 | (1, X) | / | B | 2 | - |',
+    'A: promised 2, accepted X in 1 / B: promised 2',
+  ],
+  [
+    'zab',
+    '| Node | History | Epoch | / |--|--|--| / | a | 1.1 1.2 | 2 | / | b | 1.1 | 1 |',
+    'a: 1.1 1.2, epoch 2 / b: 1.1, epoch 1',
+  ],
+  ['quorum', '| Replica | Value | / |--|--| / | a | x=5 v2 | / | b | x=4 v1 |', 'a: x=5 v2 / b: x=4 v1'],
   ['raft', '| index | 1 | 2 | / |---|---|---| / | S1 | 1 | 2 | / | S2 | 1 | |', 'S1: 1 2 / S2: 1'],
   ['raft', 'Server 1: 1 2 leader / Server 2: 1, voted for Server 1', 'Server1: 1 2, leader / Server2: 1'],
   ['raft', 'Leader for term 3\t1\t2 / (a)\t1\t2', 'Leader: 1 2, leader, term 3 / a: 1 2'],

@@ -89,11 +89,12 @@ it('lets a late Paxos request reach the acceptors that have not promised the cho
 
 it.each([
   ['paxos', 'A: accepted X in 1', 'B: accepted Y in 2', 'C: -'],
+  ['quorum', 'A: x=5 v2', 'B: x=4', 'C: x=4'],
   ['raft', 'A: 1 2', 'B: 1', 'C: 1'],
 ])('calls a state of %s possible, as far as the checks can tell', (protocol, ...lines) => {
   const { model, at } = enter(protocol, ...lines);
   const { text, note } = captionAt(model, at);
-  expect(`${text} ${note}`).toContain('This state is possible, as far as the checks can tell.');
+  expect(text).toBe('This state is possible, as far as the checks can tell.');
   expect(note ?? '').not.toContain('settings');
 });
 
@@ -130,7 +131,8 @@ it('explains a tie in Zab by the order of the lines, and names what replaces a d
 });
 
 it('tells the versions of one value apart, and calls a read stale that misses a given version', () => {
-  expect(enter('quorum', 'A: x=1 v1, y=1 v2', 'B: x=1 v1, y=1 v1').told).toContain('copies of y still differ');
+  const disputed = enter('quorum', 'A: x=1 v1, y=1 v2', 'B: x=1 v1, y=1 v1');
+  expect(captionAt(disputed.model, disputed.at).note).toContain('copies of y still differ');
   const { model } = enter('quorum', 'A: x=new v2, down', 'B: x=old v1', 'C: x=old v1').act({
     do: 'request',
     client: 'c1',

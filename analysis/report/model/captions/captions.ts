@@ -117,9 +117,12 @@ class CaptionScan implements CaptionSequence {
     return count;
   }
 
-  private isLeftOut(at: number, { text, explains, topic }: CaptionDraft, isMajor: boolean, isNew: boolean): boolean {
+  private isLeftOut(at: number, draft: CaptionDraft, isMajor: boolean, isNew: boolean): boolean {
+    const { text, explains, topic, kind } = draft;
     const { model } = this;
     const last = this.captions.at(-1)!;
+    // The conclusion of a given state repeats its verdict, and adds a note.
+    if (kind === 'conclusion' && last.kind === 'opening') return false;
     if (text === this.lastDraft || sentenceOf(text) === last.text) return true;
     if (isMajor) return false;
     if (last.kind === 'violation') return true;

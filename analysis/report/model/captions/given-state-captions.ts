@@ -38,13 +38,12 @@ export function givenStateOpening(model: RunModel): Words {
   return isExample ? { ...words, note: `${words.note ?? ''} ${WHERE_TO_TYPE}`.trim() } : words;
 }
 
-/** If nothing happens in a given state, its conclusion is the only caption that is shown, so it gets the verdict too. */
+/** If nothing happens in a given state, its conclusion is the only caption that is shown, so the verdict takes its first line. */
 export function withStateVerdict(model: RunModel, conclusion: CaptionDraft): CaptionDraft {
   const verdict = possibleStateCaption(model);
   if (verdict === null) return conclusion;
   const { text, note = '' } = verdict;
-  if (text === NEEDS_UNSEEN_EVENTS) return { ...conclusion, text, note: `${note} ${conclusion.text}.` };
-  return { ...conclusion, note: `${text}. ${note}`.trim() };
+  return { ...conclusion, text, note: `${note} ${conclusion.text}.`.trim() };
 }
 
 /** Names every violation of an impossible state. If there are several, the note has one line for each. */

@@ -104,6 +104,23 @@ describe.skipIf(browserMissing)('pictures', () => {
     expect((await saved('stage as PNG')).readUInt32BE(16)).toBe(2_560);
   });
 
+  it('saves every line of a long caption inside the picture', async () => {
+    await follow(page, '#scenario=two-generals/intro&view=stage&at=0');
+    await page.keyboard.press('End');
+    await page.getByText('Extra copies only lower the risk').waitFor();
+    const svg = String(await saved('stage as SVG'));
+    const lastLine = /<text [^>]*\by="([\d.]+)"[^>]*>[^<]*lower the risk\.<\/text>/.exec(svg)!;
+    // The baseline leaves room for the descenders and the margin.
+    expect(Number(lastLine[1])).toBeLessThan(705);
+  });
+
+  it('saves the reasons why a state is impossible', async () => {
+    const state = encodeURIComponent('A: 1 2, leader of term 2\nB: 2 2, leader of term 2');
+    await follow(page, `#scenario=raft/given-state&set.state=${state}&view=stage`);
+    await page.getByText('This state is impossible').waitFor();
+    expect(String(await saved('stage as SVG'))).toContain('Election Safety: A and B are both leaders of term 2.');
+  });
+
   it('opens a saved page where it was saved', async () => {
     await follow(page, '#scenario=paxos/intro&view=stage&at=150000');
     const caption = await page.locator('.stage-caption').innerText();

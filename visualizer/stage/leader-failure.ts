@@ -27,8 +27,7 @@ export function LeaderFailure(): null {
  * @param prepare called with the time of the crash
  */
 function failLeader({ model, live }: ViewContext, seenUntil: number, prepare: (time: number) => void): boolean {
-  // The crash must follow the events of that instant, which the audience has seen.
-  const time = Math.floor(seenUntil) + 1;
+  const time = crashTime(seenUntil);
   const repro = withLeaderFailure(model, time);
   if (live === null || repro === null) return false;
   prepare(time);
@@ -38,20 +37,40 @@ function failLeader({ model, live }: ViewContext, seenUntil: number, prepare: (t
 
 /** Lets automatic playback branch where the presenter's key would. A viewer who returns to the original run stays there. */
 function watchPlayback(view: ViewContext): () => void {
-  const { model, player, live } = view;
-  const hasBranched = (): boolean => live?.branches.peek().some(({ label }) => label === LABEL) === true;
-  if (withLeaderFailure(model, 0) === null) return () => {};
-  // The last stop is the conclusion.
-  const caption = captionsOf(model)
-    .filter(({ isStop }) => isStop)
-    .at(-2);
-  if (caption === undefined) return () => {};
-  const { time: lastStop } = stopsOf(view).after(caption.at - 1, 0);
+  const { player } = view;
+  const lastStop = lastStopBeforeFailure(view);
+  if (lastStop === null) return () => {};
   let before = player.now.peek();
   return player.now.subscribe((now) => {
     const hasPassed = before <= lastStop && lastStop < now;
     const isPlaying = player.playing.peek() && player.approach.peek() === null;
     before = now;
-    if (hasPassed && isPlaying && !hasBranched()) failLeader(view, lastStop, () => player.seek(lastStop));
+    if (hasPassed && isPlaying && !hasBranched(view)) failLeader(view, lastStop, () => player.seek(lastStop));
   });
+}
+
+/** Returns the repro of the branch on which the Stage would continue a run, or null if it would stay on that run. */
+export function comingLeaderFailure(view: ViewContext): string | null {
+  // A lesson has its own story.
+  if (!view.showsFuture || hasBranched(view)) return null;
+  const lastStop = lastStopBeforeFailure(view);
+  return lastStop === null ? null : withLeaderFailure(view.model, crashTime(lastStop));
+}
+
+function lastStopBeforeFailure(view: ViewContext): number | null {
+  if (withLeaderFailure(view.model, 0) === null) return null;
+  // The last stop is the conclusion.
+  const caption = captionsOf(view.model)
+    .filter(({ isStop }) => isStop)
+    .at(-2);
+  return caption === undefined ? null : stopsOf(view).after(caption.at - 1, 0).time;
+}
+
+/** The crash must follow the events of the last instant that the audience has seen. */
+function crashTime(seenUntil: number): number {
+  return Math.floor(seenUntil) + 1;
+}
+
+function hasBranched({ live }: ViewContext): boolean {
+  return live?.branches.peek().some(({ label }) => label === LABEL) === true;
 }

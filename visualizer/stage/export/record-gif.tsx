@@ -3,6 +3,7 @@ import type { ViewContext } from '../../view/view-context.js';
 import { styleRules } from '../../widgets/theme-switch.js';
 import { goTo } from '../../playback/go-to.js';
 import { lastInitialStart } from '../../playback/caption-stops.js';
+import { comingLeaderFailure } from '../leader-failure.js';
 import { GifWriter } from './gif-writer.js';
 import { hiddenHost, newStage, rendered, Slide, SLIDE } from './slide.js';
 
@@ -19,8 +20,10 @@ export async function recordGif(
   abort: AbortSignal,
   report: (status: string) => void,
 ): Promise<Blob> {
-  const frames = [...playback((await newStage(shown)).view)].length;
-  const { view, stores } = await newStage(shown);
+  const sequel = comingLeaderFailure(shown);
+  const { record } = sequel !== null && shown.live !== null ? await shown.live.pairedRun(sequel) : shown.model;
+  const frames = [...playback((await newStage(shown, record)).view)].length;
+  const { view, stores } = await newStage(shown, record);
   const [gif, draw] = [new GifWriter(), rasterizer()];
   const host = hiddenHost();
   let [markup, durationMs] = ['', 0];

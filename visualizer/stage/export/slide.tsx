@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { signal } from '@preact/signals';
 import { storePairOf } from '../../../scenarios/cap/store-pair.js';
 import { createView } from '../../view/create-view.js';
-import { RunContext, type ViewContext } from '../../view/view-context.js';
+import { RunContext, useRun, type ViewContext } from '../../view/view-context.js';
 import { DepartureNotice } from '../departure-notice.js';
 import { IdeaPanel } from '../logs/idea-panel.js';
 import { LogGrid } from '../logs/log-grid.js';
@@ -10,7 +10,7 @@ import type { Size } from '../../scene/layout/geometry.js';
 import { Scene } from '../../scene/scene.js';
 import { loadPairView, shareClock, type PairView } from '../side-by-side/pair-view.js';
 import { PairPicture } from '../side-by-side/two-stores.js';
-import { PaceBadge, StageCaption } from '../stage-caption.js';
+import { NoteText, PaceBadge, StageCaption } from '../stage-caption.js';
 import { usualPanels } from '../usual-panels.js';
 
 export const SLIDE: Size = { width: 1280, height: 720 };
@@ -21,7 +21,8 @@ export interface StageCopy {
   readonly stores: PairView | null;
 }
 
-export async function newStage({ model: { record }, live, player }: ViewContext): Promise<StageCopy> {
+/** @param record the run to show in place of the view's own */
+export async function newStage({ model, live, player }: ViewContext, record = model.record): Promise<StageCopy> {
   const view = createView(record, null, false, signal('stage'));
   view.player.report.value = player.report.peek();
   const pair = storePairOf(record.header);
@@ -75,10 +76,18 @@ export function Slide({ view, stores, content = 'stage', size = SLIDE }: SlidePr
               )}
             </div>
             {content === 'stage' ? <StageCaption isAsking={false} /> : null}
+            {content === 'stage' ? <RestingNote /> : null}
             {content === 'stage' ? <DepartureNotice isAsking={false} /> : null}
           </>
         )}
       </div>
     </RunContext.Provider>
   );
+}
+
+/** The line below the caption, such as the reason for a verdict. A moving picture has neither the time nor the room for it. */
+function RestingNote(): JSX.Element | null {
+  const { player } = useRun();
+  const { note } = player.caption.value;
+  return note === undefined || player.playing.value ? null : <NoteText text={note} />;
 }

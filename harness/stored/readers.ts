@@ -130,10 +130,19 @@ export function upgradedSwitches(show: string): string {
 export function upgradedStep(step: unknown): unknown {
   if (!isRecord(step)) return step;
   const { solution } = step;
-  const fields = Array.isArray(solution) ? { ...step, solution: solution.map(withTargetKey) } : step;
+  const fields = Array.isArray(solution)
+    ? { ...step, solution: solution.map(withTargetKey).map(withButtonName) }
+    : step;
   if (!isRecord(step['check'])) return fields;
   const { hand, ...check } = step['check'];
   return hand === undefined ? fields : { ...fields, check: { action: hand, ...check } };
+}
+
+/** Solutions once had the engine's names for the actions on a message. */
+function withButtonName(action: unknown): unknown {
+  if (!isRecord(action)) return action;
+  if (action['do'] === 'lose' || action['do'] === 'sever') return { ...action, do: 'drop' };
+  return action['do'] === 'double' ? { ...action, do: 'duplicate' } : action;
 }
 
 /** Converts the content of a campaign file. */

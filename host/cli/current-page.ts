@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { Terminal } from '../../analysis/report/text/terminal.js';
-import { isLesson, pageFor, type PageOptions } from '../input/files/page-for.js';
+import { pageFor, type PageOptions } from '../input/files/page-for.js';
 import type { Executor } from '../workers/pool/executor.js';
 import { WorkerPool } from '../workers/pool/pool.js';
 import { ReadFiles } from './read-files.js';
@@ -21,8 +21,7 @@ export async function currentPage(
   pool: Executor,
   terminal: Terminal,
 ): Promise<() => Promise<string>> {
-  // A lesson reads its own files for each request.
-  if (target === undefined || isLesson(target) || (!existsSync(target) && options.set === undefined)) {
+  if (target === undefined || (!existsSync(target) && options.set === undefined)) {
     const render = await pageFor(target, options, pool);
     return async () => render();
   }

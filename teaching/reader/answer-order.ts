@@ -14,7 +14,7 @@ const POSITION_REFERENCES: readonly { readonly example: string; readonly pattern
 ];
 
 /** An answer and its feedback, as they are written in the lesson. */
-type WrittenAnswer = readonly [says: string, reply: string];
+export type WrittenAnswer = readonly [says: string, reply: string];
 
 /**
  * Shuffles a question's answers, unless an answer or its feedback refers to a position. The order depends only on the

@@ -1,4 +1,4 @@
-import type { Plain } from '../../engine/index.js';
+import type { Micros, Plain } from '../../engine/index.js';
 import type { LogicalClock } from '../../analysis/report/model/logical-clocks.js';
 import type { MessageAction, PageAction } from '../../analysis/report/model/page-action.js';
 import type { TextNode } from './rich-text.js';
@@ -7,7 +7,11 @@ import type { TextNode } from './rich-text.js';
 export interface Lesson {
   /** Identifies the lesson in URLs. */
   readonly name: string;
+  /** The heading without its markup. */
   readonly title: string;
+  readonly heading: readonly TextNode[];
+  /** The text before the first step. */
+  readonly introduction: readonly TextNode[];
   readonly steps: readonly LessonStep[];
 }
 
@@ -15,7 +19,9 @@ export interface Lesson {
 export const PANELS: readonly string[] = ['cluster', 'logs', 'idea', 'messages', 'clients', 'load', 'state', 'event'];
 
 export interface LessonStep {
+  /** The heading without its markup. */
   readonly title: string;
+  readonly heading: readonly TextNode[];
   /** The line in the lesson file where the step's YAML block starts. */
   readonly line: number;
   readonly text: readonly TextNode[];
@@ -39,7 +45,7 @@ export interface Task {
   /** Feedback shown when the task is complete. */
   readonly done: readonly TextNode[];
   readonly check: TaskCheck;
-  /** A sample solution, shown on request and run by the tests. */
+  /** A sample solution, shown on request. `open` and `export` run it first. */
   readonly solution: readonly Solution[];
 }
 
@@ -47,6 +53,8 @@ export interface Task {
 export interface TaskCheck {
   /** One of the events in the student's intervention. */
   readonly action?: string | undefined;
+  /** The sides into which the action must partition the network: for each, its members or its number of nodes. */
+  readonly sides?: readonly (number | readonly string[])[] | undefined;
   /** Events that must precede the action. */
   readonly after: readonly string[];
   /** Events that must not precede the action. */
@@ -60,13 +68,13 @@ export interface TaskCheck {
   readonly verdict?: 'ok' | 'violation' | 'undecided' | undefined;
 }
 
-/**
- * One action in a sample solution. If the action applies to an in-flight message, a search query identifies the
- * message.
- */
-export type Solution =
-  | Exclude<PageAction, MessageAction>
-  | { readonly do: 'deliver' | 'lose' | 'double' | 'delay'; readonly message: string }
+/** One action in a sample solution. */
+export type Solution = Exclude<PageAction, MessageAction> | MessageSolution;
+
+/** An action on a message in flight, which a search query identifies. */
+export type MessageSolution =
+  | { readonly do: 'deliver' | 'drop' | 'duplicate'; readonly message: string }
+  | { readonly do: 'delay'; readonly message: string; readonly until?: Micros | undefined }
   | { readonly do: 'lie'; readonly message: string; readonly set: Readonly<Record<string, Plain>> };
 
 /** A multiple-choice question, asked before the outcome is shown. */
@@ -74,8 +82,18 @@ export interface Question {
   readonly asks: readonly TextNode[];
   /** The answers, in the order in which they are shown. */
   readonly answers: readonly {
+    /** The answer as it is written, which identifies it. */
     readonly says: string;
+    readonly words: readonly TextNode[];
     readonly reply: readonly TextNode[];
     readonly isRight: boolean;
   }[];
+}
+
+/**
+ * Returns the lesson step that defines the run shown at step `index`. This is the step itself if it specifies a run,
+ * and otherwise the nearest earlier step that does. The first step always has a run.
+ */
+export function stepOfRun({ steps }: Lesson, index: number): LessonStep {
+  return steps.slice(0, index + 1).findLast(({ run }) => run !== null)!;
 }

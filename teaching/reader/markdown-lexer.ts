@@ -1,12 +1,22 @@
-import { Lexer, type Token, type TokensList } from 'marked';
+import { getDefaults, Lexer, Tokenizer, type Token, type TokensList } from 'marked';
 import { UsageError } from '../../engine/index.js';
 
 /** Parsing and rendering are recursive, so deeper text could overflow the stack. */
 const NESTING_MAX = 100;
 
-/** A lexer that throws a `UsageError` for text that is nested too deeply. */
+/** Recognizes no HTML, so that a tag is ordinary text, which the renderer escapes. */
+class TokenizerWithoutHtml extends Tokenizer {
+  override html(): undefined {}
+  override tag(): undefined {}
+}
+
+/** Reads GitHub's Markdown without its HTML. Throws a `UsageError` for text that is nested too deeply. */
 export class MarkdownLexer extends Lexer {
   private depth = 0;
+
+  constructor() {
+    super({ ...getDefaults(), tokenizer: new TokenizerWithoutHtml() });
+  }
 
   override blockTokens(source: string, tokens?: Token[], isClipped?: boolean): TokensList {
     return this.nested(() => super.blockTokens(source, tokens, isClipped) as TokensList);

@@ -1,106 +1,93 @@
-import type { Token, Tokens } from 'marked';
+import { Parser, Renderer, type Token, type Tokens } from 'marked';
 import { MarkdownLexer } from './markdown-lexer.js';
 
-/**
- * A node of rich text: a string, or an element with children. The visualizer renders this tree and never parses HTML.
- */
-export type TextNode = string | TextElement;
-
-export interface TextElement {
-  readonly tag: Tag;
-  readonly href?: string;
-  /** The address of an image, as the author wrote it. Its words are the alternative text. */
-  readonly src?: string;
-  /** The alignment of a table cell's column. */
-  readonly align?: 'left' | 'center' | 'right';
-  readonly words: readonly TextNode[];
+/** A block or a line of Markdown, rendered. All its elements come from Markdown's own syntax, so a page may insert it. */
+export interface TextNode {
+  /** An image has its address in `data-src`, because only the page knows whether it contains that file. */
+  readonly html: string;
+  readonly isBlock: boolean;
+  /** The addresses of the images, as the author wrote them. */
+  readonly images: readonly string[];
+  /** The addresses of the links that lead to files beside the text. */
+  readonly linkedFiles: readonly string[];
 }
-
-type Tag = 'p' | 'ul' | 'ol' | 'li' | 'pre' | 'blockquote' | 'em' | 'strong' | 'code' | 'a' | 'img' | TableTag;
-type TableTag = 'table' | 'thead' | 'tbody' | 'tr' | 'th' | 'td';
 
 /** Markdown pads short rows, so a few kilobytes can describe a million cells. A larger table is shown as its source. */
 const TABLE_CELLS_MAX = 2_000;
 
-const TAGS: Readonly<Record<string, Tag>> = {
-  paragraph: 'p',
-  blockquote: 'blockquote',
-  list_item: 'li',
-  em: 'em',
-  strong: 'strong',
-};
+const WEB_ADDRESS = /^(https?:|mailto:|#|\/\/)/i;
+/** Matches a path. A colon would end a scheme such as `javascript:`, and an entity could stand for a colon. */
+const FILE_ADDRESS = /^[^:&/?#]+([/?#]|$)|^\//;
 
-/** Converts Markdown tokens to rich text. Embedded HTML is treated as plain text. */
-export function richTextOf(tokens: readonly Token[]): readonly TextNode[] {
-  return tokens.flatMap((token): readonly TextNode[] => {
-    switch (token.type) {
-      case 'space':
-        return [];
-      case 'code':
-        return [{ tag: 'pre', words: [(token as Tokens.Code).text] }];
-      case 'codespan':
-        return [{ tag: 'code', words: [(token as Tokens.Codespan).text] }];
-      case 'escape':
-        return [(token as Tokens.Escape).text];
-      case 'table':
-        return [tableOf(token as Tokens.Table)];
-      case 'list': {
-        const { ordered, items } = token as Tokens.List;
-        return [{ tag: ordered ? 'ol' : 'ul', words: richTextOf(items) }];
-      }
-      case 'image': {
-        const { href, text } = token as Tokens.Image;
-        return [{ tag: 'img', src: href, words: [text] }];
-      }
-      case 'link': {
-        const { href, tokens: inner } = token as Tokens.Link;
-        const words = richTextOf(inner);
-        return /^(https?:|#)/.test(href) ? [{ tag: 'a', href, words }] : words;
-      }
-      default: {
-        const tag = TAGS[token.type];
-        const inner = 'tokens' in token && token.tokens !== undefined ? richTextOf(token.tokens) : [token.raw];
-        return tag === undefined ? inner : [{ tag, words: inner }];
-      }
-    }
-  });
+const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', '#39': "'", nbsp: ' ' };
+
+/** The library's renderer, for a page that runs no script of the author and makes no requests. */
+class LessonRenderer extends Renderer {
+  readonly images: string[] = [];
+  readonly linkedFiles: string[] = [];
+
+  override link(link: Tokens.Link): string {
+    const isWeb = WEB_ADDRESS.test(link.href);
+    if (!isWeb && !FILE_ADDRESS.test(link.href)) return this.codespan({ ...link, type: 'codespan', text: link.raw });
+    if (!isWeb) this.linkedFiles.push(link.href);
+    return super.link(link).replace(/^<a /, '<a rel="noreferrer" ');
+  }
+
+  override image({ href, text }: Tokens.Image): string {
+    this.images.push(href);
+    return `<img data-src="${quoted(href)}" alt="${quoted(text)}">`;
+  }
+
+  override checkbox(box: Tokens.Checkbox): string {
+    return super.checkbox(box).replace('<input ', `<input aria-label="${box.checked ? 'done' : 'to do'}" `);
+  }
+
+  override table(table: Tokens.Table): string {
+    const isTooLarge = table.header.length * (table.rows.length + 1) > TABLE_CELLS_MAX;
+    return isTooLarge ? this.code({ type: 'code', raw: table.raw, text: table.raw }) : super.table(table);
+  }
+
+  override tablecell(cell: Tokens.TableCell): string {
+    // An empty corner cell heads no column, so screen readers must not announce it as a header.
+    return super.tablecell({ ...cell, header: cell.header && cell.tokens.length > 0 });
+  }
 }
 
-function tableOf({ header, rows, raw }: Tokens.Table): TextElement {
-  if (header.length * (rows.length + 1) > TABLE_CELLS_MAX) return { tag: 'pre', words: [raw] };
-  const rowOf = (cells: readonly Tokens.TableCell[]): TextElement => ({
-    tag: 'tr',
-    words: cells.map(({ header: isHeader, tokens, align }) => ({
-      // An empty corner cell heads no column, so screen readers must not announce it as a header.
-      tag: isHeader && tokens.length > 0 ? 'th' : 'td',
-      ...(align === null ? {} : { align }),
-      words: richTextOf(tokens),
-    })),
-  });
-  return {
-    tag: 'table',
-    words: [
-      { tag: 'thead', words: [rowOf(header)] },
-      { tag: 'tbody', words: rows.map(rowOf) },
-    ],
-  };
+/** Escapes the value of an attribute. */
+function quoted(text: string): string {
+  return text.replaceAll('&', '&amp;').replaceAll('"', '&quot;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }
 
-/** Converts inline Markdown to rich text. */
-export function inlineRichText(sentence: string): readonly TextNode[] {
-  return richTextOf(new MarkdownLexer().inlineTokens(sentence));
+function rendered(tokens: Token[], isBlock: boolean): TextNode {
+  const renderer = new LessonRenderer();
+  const parser = new Parser({ gfm: true, renderer });
+  const html = isBlock ? parser.parse(tokens) : parser.parseInline(tokens);
+  return { html, isBlock, images: renderer.images, linkedFiles: renderer.linkedFiles };
 }
 
-/** Lists the addresses of the images in a text. */
-export function imagesIn(words: readonly TextNode[]): string[] {
-  return words.flatMap((word) => (typeof word === 'string' ? [] : (word.src ?? imagesIn(word.words))));
+/** Renders the blocks of a text, which a `MarkdownLexer` has read. */
+export function richTextOf(blocks: readonly Token[]): readonly TextNode[] {
+  return blocks.map((block) => rendered([block], true)).filter(({ html }) => html !== '');
 }
 
-/** Returns the text without its markup. Table cells are separated by spaces. */
+/** Renders the content of a heading. */
+export function headingText({ tokens }: Tokens.Heading): readonly TextNode[] {
+  return [rendered(tokens, false)];
+}
+
+/** Renders a field of a step. A single line is never a block, so that an answer such as `> 3` stays as it is. */
+export function inlineRichText(text: string): readonly TextNode[] {
+  const blocks = text.trim().includes('\n') ? new MarkdownLexer().lex(text) : [];
+  const hasBlocks = blocks.some(({ type }, index) => type !== 'space' && (type !== 'paragraph' || index > 0));
+  return hasBlocks ? richTextOf(blocks) : [rendered(new MarkdownLexer().inlineTokens(text), false)];
+}
+
+/** Returns the text without its markup, for a search or the title of a window. */
 export function plainText(words: readonly TextNode[]): string {
   return words
-    .map((one) =>
-      typeof one === 'string' ? one : plainText(one.words) + (one.tag === 'th' || one.tag === 'td' ? ' ' : ''),
-    )
-    .join('');
+    .map(({ html }) => html.replaceAll(/<[^>]*>/g, ''))
+    .join('')
+    .replaceAll(/&(#?\w+);/g, (entity, name: string) => (Object.hasOwn(ENTITIES, name) ? ENTITIES[name]! : entity))
+    .replaceAll(/\s+/g, ' ')
+    .trim();
 }

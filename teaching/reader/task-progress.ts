@@ -1,4 +1,6 @@
 import type { TraceEvent } from '../../engine/index.js';
+import { faultNoteOf } from '../../engine/faults/fault-note.js';
+import { CLIENT_NAME } from '../../analysis/report/model/search.js';
 import { matchesOf } from './find-in-run.js';
 import type { TaskCheck } from './lesson.js';
 
@@ -26,12 +28,31 @@ export type TaskProgress =
 export function taskProgress(check: TaskCheck, attempt: Attempt): TaskProgress {
   const interventions = interventionsIn(attempt);
   if (interventions.length === 0) return { state: 'untried' };
-  const actions = check.action === undefined ? null : matchesOf(attempt.record.events, check.action);
+  const actions = actionsIn(attempt.record.events, check);
   const progresses = interventions.flatMap(({ sameEvents, changedEvents }) => {
     const actedAt = actions === null ? sameEvents : actions.find((at) => sameEvents <= at && at < changedEvents);
     return actedAt === undefined ? [] : [progressAfter(check, attempt, actedAt, changedEvents)];
   });
   return progresses.find(({ state }) => state === 'done') ?? progresses[0] ?? { state: 'unmet' };
+}
+
+/** Returns the indexes of the events that can be the task's action, or null if any intervention can. */
+function actionsIn(events: readonly TraceEvent[], { action, sides }: TaskCheck): number[] | null {
+  if (sides === undefined) return action === undefined ? null : matchesOf(events, action);
+  return matchesOf(events, action ?? 'partition').filter((at) => hasSides(events[at]!, sides));
+}
+
+/** True if an event begins a partition into these sides, in any order. A client that no side names may be anywhere. */
+function hasSides(event: TraceEvent, sides: NonNullable<TaskCheck['sides']>): boolean {
+  const { groups = [] } = faultNoteOf(event);
+  const lists = sides.filter((side) => typeof side !== 'number');
+  const isNamed = (name: string): boolean => lists.some((list) => list.includes(name));
+  const keyOf = (side: number | readonly string[]): string =>
+    typeof side === 'number' ? String(side) : side.toSorted().join();
+  const made = groups
+    .map((group) => group.filter((name) => isNamed(name) || !CLIENT_NAME.test(name)))
+    .map((members) => (members.some(isNamed) ? members : members.length));
+  return made.map(keyOf).toSorted().join(' ') === sides.map(keyOf).toSorted().join(' ');
 }
 
 /** Returns the interventions in a run, latest first. Rewinding past an intervention and acting again discards it. */

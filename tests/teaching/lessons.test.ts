@@ -66,6 +66,13 @@ describe('the order of answers in the built-in lessons', () => {
     .flatMap((file) => readLesson(readFileSync(new URL(file, FOLDER), 'utf8'), file).steps)
     .flatMap(({ question }) => (question === null ? [] : [question.answers]));
 
+  it.each(files)('does not put nearly all right answers of %s first', (file) => {
+    const { steps } = readLesson(readFileSync(new URL(file, FOLDER), 'utf8'), file);
+    const isFirst = steps.flatMap(({ question }) => question?.answers[0]!.isRight ?? []);
+    // Three in a row happen by chance.
+    expect(isFirst.filter(Boolean).length).toBeLessThanOrEqual(Math.max(3, isFirst.length / 2));
+  });
+
   it.each([0, -1])('does not favour position %i', (position) => {
     const byGuessing = questions.reduce((sum, answers) => sum + 1 / answers.length, 0);
     const right = questions.filter((answers) => answers.at(position)!.isRight).length;

@@ -3,8 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { UsageError } from '../../engine/index.js';
 import { lessonToStart } from '../../host/cli/templates/new-lesson.js';
 import { checkRuns } from '../../teaching/reader/check-runs.js';
-import { readLesson, readText } from '../../teaching/reader/read-lesson.js';
-import { plainText, type TextNode } from '../../teaching/reader/rich-text.js';
+import { readLesson } from '../../teaching/reader/read-lesson.js';
 
 const RUN = 'scenario: raft/happy-path';
 const lesson = (...block: readonly string[]): string =>
@@ -30,6 +29,12 @@ describe('the answers to a question', () => {
 
   it('keep their order with `shuffle: false`', () => {
     for (const answers of [WRITTEN, WRITTEN.toReversed()]) expect(orderOf(answers, 'false')).toBe(answers.join());
+  });
+
+  it('keep the written order of numbers', () => {
+    const block = ['shuffle: false', 'question: How many?', 'answers: { 4: a, 3: b, some: c, 1: d }', 'right: 3'];
+    const { answers } = readLesson(lesson(RUN, ...block), 'x.md').steps[0]!.question!;
+    expect(answers.map(({ says }) => says)).toEqual(['4', '3', 'some', '1']);
   });
 
   it.each([
@@ -74,7 +79,7 @@ describe('a lesson', () => {
 
   it('accepts the older keys `hand` and `whom` for `action` and `target`', () => {
     const taskWith = (action: string, target: string): unknown => {
-      const solution = `solution: [{ do: crash, ${target}: n1 }, { do: request, client: c1, target: n2 }]`;
+      const solution = `solution: [{ do: crash, ${target}: n1 }, { do: request, client: c1, request: read, target: n2 }]`;
       return readLesson(lesson(RUN, 'try: Crash it.', `check: { ${action}: crash }`, solution), 'x.md').steps[0]!.task;
     };
     expect(taskWith('action', 'target')).toEqual(taskWith('hand', 'whom'));
@@ -88,39 +93,10 @@ describe('a lesson', () => {
     expect(readLesson(lessonToStart('why-we-wait'), 'x.md')).toMatchObject({ title: 'Why we wait' });
   });
 
-  it('treats HTML as text, and allows only web and fragment links', () => {
-    const text = lesson(RUN) + '\n<img src=x onerror=alert(1)> [a](javascript:alert(1)) [b](#lesson=x)\n';
-    const { words } = { words: readLesson(text, 'x.md').steps[0]!.text };
-    expect(plainText(words)).toContain('<img src=x onerror=alert(1)> a b');
-    expect(JSON.stringify(words)).not.toContain('javascript:');
-    expect(JSON.stringify(words)).toContain('"href":"#lesson=x"');
-  });
-
-  it('has tables with header cells, alignment and inline markup, but no HTML', () => {
-    const [table] = readText('| | R \\| W |\n| --- | ---: |\n| <b onclick=x> | *2* |\n| short |\n');
-    const row = (...words: TextNode[]): TextNode => ({ tag: 'tr', words });
-    expect(table).toEqual({
-      tag: 'table',
-      words: [
-        { tag: 'thead', words: [row({ tag: 'td', words: [] }, { tag: 'th', align: 'right', words: ['R | W'] })] },
-        {
-          tag: 'tbody',
-          words: [
-            row(
-              { tag: 'td', words: ['<b onclick=x>'] },
-              { tag: 'td', align: 'right', words: [{ tag: 'em', words: ['2'] }] },
-            ),
-            row({ tag: 'td', words: ['short'] }, { tag: 'td', align: 'right', words: [] }),
-          ],
-        },
-      ],
-    });
-    expect(plainText([table!]).trim()).toBe('R | W <b onclick=x> 2 short');
-  });
-
-  it('shows a table with too many cells as its source', () => {
-    const source = `${'|a'.repeat(100)}|\n${'|-'.repeat(100)}|\n${'|b|\n'.repeat(100)}`;
-    expect(readText(source)).toEqual([{ tag: 'pre', words: [source] }]);
+  it('shows the start of its first run in the steps before that run', () => {
+    const { steps } = readLesson(lesson(RUN, 'until: 1 s').replace('## First', '## Welcome\n\nHello.\n\n$&'), 'x.md');
+    expect(steps.map(({ until }) => until)).toEqual(['0 s', '1 s']);
+    expect(steps[0]!.run).toBe(steps[1]!.run);
   });
 
   it.each([
@@ -145,6 +121,9 @@ describe('a lesson', () => {
     ['# T\n', 'x.md:1:1: a lesson needs at least one step, such as "## Two of three are enough"'],
     [lesson('until: 1 s'), 'x.md:6:1: scenario is missing (name a scenario in this step or an earlier one)'],
     [lesson('until: 1 s').replace(/^# .*/, ''), /must start with a title[^]*scenario is missing/],
+    ['# T\n\n## Only text\n', /^x\.md:3:1: a lesson needs a run/],
+    [`${lesson(RUN)}\n\`\`\`step\nuntil: 1 s\n\`\`\`\n`, /^x\.md:11:1: each step block needs a heading of its own/],
+    [lesson(RUN, 'answers: { a: b, c: d }'), /^x\.md:6:1: question is missing/],
     [lesson(RUN, 'untill: 1 s'), 'x.md:7:1: untill: unknown key "untill"; did you mean until?'],
     [lesson(RUN, 'focus: 3'), 'x.md:7:8: focus: expected a string or a list, got 3'],
     [lesson(RUN, 'seed: [1'), /^x\.md:[78]:\d+: /],

@@ -53,11 +53,18 @@ const FIVE = [...THREE, 'n4', 'n5'];
  */
 export const OUTCOMES: Readonly<Record<string, (run: ClickedRun) => boolean>> = {
   'two-generals 3': ({ since }) => has(since, 'attack', 'b') && !has(since, 'attack', 'a'),
-  'bully 6': ({ atEnd, earlier, since, violations }) =>
-    earlier.some(({ why }) => why === 'restart') &&
-    has(since, 'became-coordinator', 'n3') &&
-    atEnd.roleOf('n5') === 'leader' &&
-    violations.includes('one coordinator'),
+  'bully 6': ({ atEnd, earlier, since, violations }) => {
+    const { groups } = since[0]!.body as { groups: string[][] };
+    const otherSide = groups.find((group) => !group.includes('n5'))!;
+    const highest = FIVE.findLast((id) => otherSide.includes(id));
+    return (
+      earlier.some(({ why }) => why === 'restart') &&
+      highest !== undefined &&
+      has(since, 'became-coordinator', highest) &&
+      atEnd.roleOf('n5') === 'leader' &&
+      violations.includes('one coordinator')
+    );
+  },
   'why-majorities 2': ({ succeeded, since }) =>
     succeeded.length > 0 && ['n2', 'n3'].every((id) => received(since, 'AppendEntries', id).length === 0),
   'why-majorities 3': ({ atEnd }) => atEnd.roleOf('n1') === 'leader' && leaders(atEnd, 'n3', 'n4', 'n5').length === 1,
@@ -108,8 +115,11 @@ export const OUTCOMES: Readonly<Record<string, (run: ClickedRun) => boolean>> = 
   'quorums 3': ({ earlier, succeeded }) =>
     named(earlier, 'write').filter(({ kind }) => kind === 'ok').length >= 2 &&
     succeeded.some(({ f, value }) => f === 'read' && value === 1),
-  'two-phase-commit 6': ({ earlier, since }) =>
-    !has(earlier, 'Yes', 'n3') && ['n1', 'n2', 'n4'].every((id) => has(since, 'abort', id)),
+  'two-phase-commit 6': ({ earlier, since }) => {
+    const voters = received([...earlier, ...since], 'Yes', 'n1').map(({ peer }) => peer);
+    const told = named(since, 'Abort', 'n1').map(({ peer }) => peer);
+    return !voters.includes('n3') && has(since, 'abort', 'n1') && voters.every((id) => told.includes(id));
+  },
   'clocks-lie 3': (run) => lastRead(run) === 2,
   'a-cache 4': (run) => lastRead(run) === 2 && received(run.since, 'Fill', 'cache').length > 0,
   'once-or-twice 4': ({ earlier, since }) =>

@@ -6,7 +6,7 @@ import type { EngineInPage } from '../source/engine-in-page.js';
 import type { RunReading } from '../source/run-reading.js';
 import type { Visit } from '../source/visit.js';
 import { firstViewMode } from '../view/view-mode.js';
-import { CATALOGUE } from '../widgets/brand.js';
+import { ALL_LESSONS, CATALOGUE } from '../widgets/brand.js';
 import { Screen } from './screen.js';
 
 /** Chooses the content of the page: an embedded run, a run named by the URL, a dropped file, or the catalogue. */
@@ -47,7 +47,7 @@ export class PageState {
     }
     const exercise = fields.get('exercise');
     if (exercise !== null) return (await this.teaching()).showExercise(visit, exercise);
-    return hash === CATALOGUE ? this.showCatalogue(visit) : this.showRun(visit, hash);
+    return hash === CATALOGUE || hash === ALL_LESSONS ? this.showCatalogue(visit) : this.showRun(visit, hash);
   }
 
   private async showRun(visit: Visit, hash: string): Promise<void> {

@@ -1,5 +1,5 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import type {
   CatalogueOverview,
@@ -12,7 +12,7 @@ import { SearchIndex, type SearchEntry } from '../../teaching/catalogue/ranking.
 import { searchEntries } from '../../teaching/catalogue/search-entries.js';
 import { PICTURES_ID, PRERENDERED_ID } from './element-ids.js';
 import { IntroPicture, type IntroPictureData } from './intro-picture.js';
-import { Brand } from '../widgets/brand.js';
+import { ALL_LESSONS, Brand } from '../widgets/brand.js';
 import { Thumbnail, ThumbnailQueue, Thumbnails, type LoadExcerpt } from './thumbnail.js';
 import { QUESTIONS } from '../../teaching/catalogue/questions.js';
 import { groupTitle } from '../../teaching/catalogue/titles.js';
@@ -34,6 +34,8 @@ export interface CatalogueProps extends CatalogueOverview {
 
 interface ViewProps extends CatalogueOverview {
   readonly pictures: readonly IntroPictureData[];
+  /** True if the link asks for the list of lessons. */
+  readonly showsLessons?: boolean;
 }
 
 /** The start page: the introductions, and a search box. The lessons, exercises and other scenarios are folded away. */
@@ -45,7 +47,7 @@ export function Catalogue({ loadExcerpt, ...overview }: CatalogueProps): JSX.Ele
   );
   return (
     <Thumbnails.Provider value={thumbnails}>
-      <CatalogueView {...overview} pictures={pictures} />
+      <CatalogueView {...overview} pictures={pictures} showsLessons={location.hash === ALL_LESSONS} />
     </Thumbnails.Provider>
   );
 }
@@ -88,7 +90,7 @@ export function CatalogueView(overview: ViewProps): JSX.Element {
   );
 }
 
-function Sections({ groups, lessons, exercises, pictures }: ViewProps): JSX.Element {
+function Sections({ groups, lessons, exercises, pictures, showsLessons = false }: ViewProps): JSX.Element {
   const intros = pictures.flatMap((picture) =>
     groups.flatMap(({ title, scenarios }) =>
       scenarios.filter(({ name }) => name === picture.scenario).map((intro) => ({ ...intro, title, picture })),
@@ -115,7 +117,7 @@ function Sections({ groups, lessons, exercises, pictures }: ViewProps): JSX.Elem
           ))}
         </ul>
       </Fold>
-      <Fold title="Lessons" detail={`${lessons.length}, of five to ten minutes each`}>
+      <Fold title="Lessons" detail={`${lessons.length}, of five to ten minutes each`} isTarget={showsLessons}>
         <Titles kind="lesson" listed={lessons} />
       </Fold>
       <Fold title="Exercises" detail={`${exercises.length} protocols to write`}>
@@ -137,11 +139,22 @@ function Fold(props: {
   readonly title: string;
   readonly detail: string;
   readonly startsOpen?: boolean;
+  /** True if a link leads to this section, which then opens at the top of the window. */
+  readonly isTarget?: boolean;
   readonly children: ComponentChildren;
 }): JSX.Element {
-  const isOpen = useSignal(props.startsOpen === true);
+  const isOpen = useSignal(props.startsOpen === true || props.isTarget === true);
+  const fold = useRef<HTMLDetailsElement>(null);
+  useEffect(() => {
+    if (props.isTarget === true) fold.current!.scrollIntoView();
+  }, []);
   return (
-    <details class="catalogue-fold" open={isOpen.value} onToggle={(event) => (isOpen.value = event.currentTarget.open)}>
+    <details
+      ref={fold}
+      class="catalogue-fold"
+      open={isOpen.value}
+      onToggle={(event) => (isOpen.value = event.currentTarget.open)}
+    >
       <summary>
         {props.title} <small>{props.detail}</small>
       </summary>

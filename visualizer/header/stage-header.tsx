@@ -7,6 +7,7 @@ import { useRun, useRunComputed } from '../view/view-context.js';
 import type { LessonPlayer } from '../lesson-panel/lesson-player.js';
 import { ExportMenu } from './export-menu.js';
 import { BrandLink } from '../widgets/brand.js';
+import { RichText } from '../widgets/rich-text.js';
 import { SettingsMenu } from './settings-menu.js';
 import { ViewButtons } from './view-buttons.js';
 
@@ -21,7 +22,9 @@ export function StageHeader(props: {
   return (
     <header class="stage-header">
       <BrandLink />
-      <h1 title={isLesson ? undefined : header.scenario}>{props.lesson?.lesson.title ?? runTitle(header)}</h1>
+      <h1 title={isLesson ? undefined : header.scenario}>
+        {isLesson ? <RichText words={props.lesson.lesson.heading} /> : runTitle(header)}
+      </h1>
       {isLesson || header.bug === undefined ? null : (
         <span class="stage-bug" title={header.bug}>
           bug: {header.bug}

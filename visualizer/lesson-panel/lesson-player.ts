@@ -1,5 +1,5 @@
 import { computed, signal, type ReadonlySignal, type Signal } from '@preact/signals';
-import type { Lesson, LessonStep } from '../../teaching/reader/lesson.js';
+import { stepOfRun, type Lesson, type LessonStep } from '../../teaching/reader/lesson.js';
 import type { InteractiveRun } from '../interactive/interactive-run.js';
 import type { LiveRecord } from '../live/live-engine.js';
 import type { Visit } from '../source/visit.js';
@@ -54,7 +54,7 @@ export function makeLessonPlayer(
     loadRun,
     isAsking: computed(() => step.value.question !== null && !(index.value in answers.value)),
     hasMoved: signal(false),
-    openStep: (view) => openStep(view, stepOfRun(lesson, index.peek())?.until ?? null, step.peek().focus),
+    openStep: (view) => openStep(view, stepOfRun(lesson, index.peek()).until, step.peek().focus),
     goTo(wanted) {
       player.hasMoved.value = true;
       // Moving to the next step keeps any changes that the user has made to the run. Going back or resetting restores
@@ -63,12 +63,4 @@ export function makeLessonPlayer(
     },
   };
   return player;
-}
-
-/**
- * Returns the lesson step that defines the run shown at step `index`. This is the step itself if it specifies a run,
- * and otherwise the nearest earlier step that does.
- */
-export function stepOfRun({ steps }: Lesson, index: number): LessonStep | undefined {
-  return steps.slice(0, index + 1).findLast(({ run }) => run !== null);
 }

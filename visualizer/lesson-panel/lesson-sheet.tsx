@@ -8,16 +8,21 @@ import type { Worksheet } from './use-worksheet.js';
  * page. Purely explanatory steps are omitted because they would reveal the answers. The sheet is hidden on screen.
  */
 export function LessonSheet(props: { readonly lesson: Lesson; readonly pictures: Worksheet['pictures'] }): JSX.Element {
-  const { title, steps } = props.lesson;
+  const { heading, introduction, steps } = props.lesson;
   const asked = steps.flatMap(({ question }) => (question === null ? [] : [question]));
   let number = 0;
   const active = steps.filter(({ question, task }, index) => index === 0 || question !== null || task !== null);
   return (
     <article class="sheet" aria-hidden="true">
-      <h1>{title}</h1>
+      <h1>
+        <RichText words={heading} />
+      </h1>
+      <RichText words={introduction} />
       {active.map((step) => (
         <section key={step.title}>
-          <h2>{step.title}</h2>
+          <h2>
+            <RichText words={step.heading} />
+          </h2>
           <RichText words={step.text} />
           {props.pictures[steps.indexOf(step)]?.map((address) => (
             <img key={address} class="sheet-picture" src={address} alt="" />
@@ -28,8 +33,10 @@ export function LessonSheet(props: { readonly lesson: Lesson; readonly pictures:
                 <strong>{++number}.</strong> <RichText words={step.question.asks} />
               </p>
               <ul>
-                {step.question.answers.map(({ says }) => (
-                  <li key={says}>☐ {says}</li>
+                {step.question.answers.map(({ says, words }) => (
+                  <li key={says}>
+                    ☐ <RichText words={words} />
+                  </li>
                 ))}
               </ul>
             </>
@@ -45,10 +52,14 @@ export function LessonSheet(props: { readonly lesson: Lesson; readonly pictures:
         <h2>Answers</h2>
         <ol>
           {asked.map(({ answers }, index) => {
-            const right = answers.find(({ isRight }) => isRight);
+            const right = answers.find(({ isRight }) => isRight)!;
             return (
               <li key={index}>
-                <strong>{right?.says.replace(/(?<![.?!])$/, '.')}</strong> <RichText words={right?.reply ?? []} />
+                <strong>
+                  <RichText words={right.words} />
+                  {/[.?!]$/.test(right.says) ? '' : '.'}
+                </strong>{' '}
+                <RichText words={right.reply} />
               </li>
             );
           })}

@@ -1,9 +1,10 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { missingIn } from '../../teaching/reader/missing.js';
-import type { Question, LessonStep } from '../../teaching/reader/lesson.js';
+import { stepOfRun, type Question, type LessonStep } from '../../teaching/reader/lesson.js';
+import { ALL_LESSONS } from '../widgets/brand.js';
 import { Alert } from '../widgets/controls.js';
-import { stepOfRun, type LessonPlayer } from './lesson-player.js';
+import type { LessonPlayer } from './lesson-player.js';
 import { LessonSheet } from './lesson-sheet.js';
 import { revealInLesson } from './reveal-in-lesson.js';
 import { TaskBox } from './task-box.js';
@@ -11,7 +12,7 @@ import { useRun } from '../view/view-context.js';
 import { RichText } from '../widgets/rich-text.js';
 import { showClock } from '../space-time/clock-picker.js';
 import { updateSignal } from '../widgets/update-signal.js';
-import { useWorksheet } from './use-worksheet.js';
+import { useWorksheet, type Worksheet } from './use-worksheet.js';
 
 /** The lesson panel: the current step's text, question and task. */
 export function LessonStepPanel(props: { readonly player: LessonPlayer }): JSX.Element {
@@ -28,68 +29,88 @@ export function LessonStepPanel(props: { readonly player: LessonPlayer }): JSX.E
     heading.current?.focus();
   }, [index]);
   useEffect(() => {
-    revealInLesson(heading.current?.parentElement?.querySelector('.question'));
-  }, [index, player.isAsking.value]);
+    const question = heading.current?.parentElement?.querySelector('.question');
+    revealInLesson(question);
+    // A question can be higher than the panel, and its feedback comes last.
+    if (!player.isAsking.value) revealInLesson(question?.querySelector('[role=status]'));
+  }, [index, player.answers.value[index]]);
   const view = useRun();
   useEffect(() => void showClock(view, step.clocks), [step]);
   const worksheet = useWorksheet(player);
-  const until = stepOfRun(lesson, index)?.until ?? null;
+  const { until } = stepOfRun(lesson, index);
   const isRestored = !player.hasMoved.peek();
-  const isLast = index === lesson.steps.length - 1;
   return (
     <section class="panel lesson" aria-labelledby="lesson-title">
       <header class="panel-head">
-        <h2 id="lesson-title">{lesson.title}</h2>
+        <h2 id="lesson-title">
+          <RichText words={lesson.heading} />
+        </h2>
         <span class="quiet">
           {index + 1} of {lesson.steps.length}
         </span>
       </header>
       <div class="scroll-y">
+        {index === 0 && lesson.introduction.length > 0 ? (
+          <div class="lesson-text">
+            <RichText words={lesson.introduction} />
+          </div>
+        ) : null}
         <h3 ref={heading} tabIndex={-1}>
-          {step.title}
+          <RichText words={step.heading} />
         </h3>
         <div class="lesson-text">
           <RichText words={step.text} />
         </div>
-        <Missing step={step} file={lesson.name} />
+        <Missing step={step} until={until} file={lesson.name} />
         {step.question === null ? null : <QuestionForm key={index} question={step.question} player={player} />}
         {step.task === null ? null : <TaskBox key={index} task={step.task} until={until} isRestored={isRestored} />}
       </div>
-      <nav aria-label="Lesson steps">
-        <button type="button" disabled={index === 0} onClick={() => player.goTo(index - 1)}>
-          back
-        </button>
-        <button type="button" onClick={() => player.goTo(index)} title="Undo your changes and restart this step">
-          reset
-        </button>
-        <button
-          type="button"
-          class="print"
-          onClick={() => void worksheet.print()}
-          title="Print a worksheet, with the answers on a separate page"
-        >
-          print
-        </button>
-        {isLast ? (
-          <a class="button" href="#catalogue">
-            all lessons
-          </a>
-        ) : (
-          <button type="button" class="main" onClick={() => player.goTo(index + 1)}>
-            next
-          </button>
-        )}
-      </nav>
+      <StepButtons player={player} print={worksheet.print} />
       <LessonSheet lesson={lesson} pictures={worksheet.pictures} />
     </section>
   );
 }
 
+function StepButtons({ player, print }: Pick<Worksheet, 'print'> & { readonly player: LessonPlayer }): JSX.Element {
+  const index = player.index.value;
+  const isLast = index === player.lesson.steps.length - 1;
+  return (
+    <nav aria-label="Lesson steps">
+      <button type="button" disabled={index === 0} onClick={() => player.goTo(index - 1)}>
+        back
+      </button>
+      <button type="button" onClick={() => player.goTo(index)} title="Undo your changes and restart this step">
+        reset
+      </button>
+      <button
+        type="button"
+        class="print"
+        onClick={() => void print()}
+        title="Print a worksheet, with the answers on a separate page"
+      >
+        print
+      </button>
+      {isLast ? (
+        <a class="button" href={ALL_LESSONS}>
+          all lessons
+        </a>
+      ) : (
+        <button type="button" class="main" onClick={() => player.goTo(index + 1)}>
+          next
+        </button>
+      )}
+    </nav>
+  );
+}
+
 /** Shows an alert if a lesson step refers to something that does not occur in the original run. */
-function Missing({ step, file }: { readonly step: LessonStep; readonly file: string }): JSX.Element | null {
+function Missing(
+  props: Pick<LessonStep, 'until'> & { readonly step: LessonStep; readonly file: string },
+): JSX.Element | null {
+  const { step, until, file } = props;
   const { live, model } = useRun();
   if (live?.branches.value[0]?.record !== model.record) return null;
-  const missing = missingIn(model, step);
+  const missing = missingIn(model, step, until);
   return missing.length === 0 ? null : <Alert text={`${file}:${step.line}: ${missing.join('; ')}`} />;
 }
 
@@ -103,7 +124,7 @@ function QuestionForm(props: { readonly question: Question; readonly player: Les
       <legend>
         <RichText words={question.asks} />
       </legend>
-      {question.answers.map(({ says }) => (
+      {question.answers.map(({ says, words }) => (
         <label key={says}>
           <input
             type="radio"
@@ -111,7 +132,7 @@ function QuestionForm(props: { readonly question: Question; readonly player: Les
             checked={says === given}
             onChange={() => updateSignal(player.answers, (answers) => (answers[index] = says))}
           />
-          {says}
+          <RichText words={words} />
         </label>
       ))}
       <p role="status" class={chosen?.isRight === true ? 'right' : ''}>

@@ -4,13 +4,14 @@ import { createView } from '../view/create-view.js';
 import { svgAddress } from '../widgets/svg-image.js';
 import { openStep } from './open-step.js';
 import { stillOf } from '../stage/export/still.js';
-import { stepOfRun, type LessonPlayer } from './lesson-player.js';
+import { stepOfRun } from '../../teaching/reader/lesson.js';
+import type { LessonPlayer } from './lesson-player.js';
 
 /** Returns the addresses of the pictures for each step of a lesson: the state about which its question or task asks. */
 export async function sheetPictures({ lesson, loadRun }: LessonPlayer): Promise<string[][]> {
   const pictures: string[][] = [];
   for (const [index, { question, task, focus }] of lesson.steps.entries()) {
-    const { run = null, until = null } = stepOfRun(lesson, index) ?? {};
+    const { run, until } = stepOfRun(lesson, index);
     if (run === null || (question ?? task) === null) {
       pictures.push([]);
       continue;

@@ -1,13 +1,11 @@
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { buildRunModel, type RunModel } from '../../analysis/report/model/run-model.js';
-import { placeOf } from '../../teaching/reader/find-in-run.js';
 import type { TaskCheck, LessonStep, Task } from '../../teaching/reader/lesson.js';
-import { actionOf } from '../../teaching/reader/solution-action.js';
+import { actionOf, solutionPlace } from '../../teaching/reader/solution-action.js';
 import { taskProgress, type TaskProgress } from '../../teaching/reader/task-progress.js';
 import { RichText } from '../widgets/rich-text.js';
 import { useRun } from '../view/view-context.js';
-import { placeOfEvent } from '../interactive/manual-actions.js';
 import { goTo } from '../playback/go-to.js';
 import { autoplay } from '../playback/keep-playing.js';
 import { revealInLesson } from './reveal-in-lesson.js';
@@ -58,13 +56,13 @@ export function TaskBox({ task, until, isRestored }: TaskProps): JSX.Element {
   const showSolution = (): void => {
     const original = live!.branches.value[0]!;
     const run = original.record === model.record ? model : buildRunModel(original.record);
-    const begin = until === null ? null : placeOf(run, until);
+    const begin = solutionPlace(run, until);
     if (begin === null) return;
     const actions = solution.map((one) => actionOf(one, run, begin.at));
     player.playing.value = false;
     live!.shown.value = original;
     void live!.change(
-      placeOfEvent(run.events[begin.at], begin.time),
+      begin.position,
       actions.filter((action) => action !== null),
     );
   };

@@ -1,5 +1,5 @@
 import type { Exercise } from '../../teaching/exercises/index.js';
-import type { Lesson } from '../../teaching/reader/lesson.js';
+import { stepOfRun, type Lesson } from '../../teaching/reader/lesson.js';
 import type { Screen } from '../app/screen.js';
 import { makeInteractiveRun } from '../interactive/interactive-run.js';
 import { forgetBranches } from '../interactive/kept-branches.js';
@@ -10,7 +10,7 @@ import type { EngineInPage } from '../source/engine-in-page.js';
 import { ownLesson } from '../source/own-lesson.js';
 import { beginVisit, type Visit } from '../source/visit.js';
 import type { ViewMode } from '../view/view-mode.js';
-import { makeLessonPlayer, stepOfRun, type LessonPlayer } from './lesson-player.js';
+import { makeLessonPlayer, type LessonPlayer } from './lesson-player.js';
 
 /** Opens lessons and exercises. */
 export class Teaching {
@@ -72,11 +72,14 @@ export class Teaching {
     mode: ViewMode,
     isFresh = false,
   ): Promise<void> {
-    const run = stepOfRun(player.lesson, index)?.run;
-    if (run === undefined || run === null) throw new Error('the first step of a lesson must name a scenario');
-    const record = await this.screen.engine.call('open', run);
+    const { run, until } = stepOfRun(player.lesson, index);
+    const record = await this.screen.engine.call('open', run!);
     if (!visit.isCurrent) return;
-    if (isFresh) {
+    // The branches and the view are those of another run or position, if the author has edited the step since.
+    const start = JSON.stringify([record.footer.digest, until]);
+    const isEdited = (visit.read<string>('step start') ?? start) !== start;
+    visit.note('step start', start);
+    if (isFresh || isEdited) {
       forgetBranches(visit);
       visit.note('view', null);
     }

@@ -2,6 +2,8 @@ import type { JSX } from 'preact';
 
 /** The URL fragment of the start page. */
 export const CATALOGUE = '#catalogue';
+/** The URL fragment of the start page, with its list of lessons in view. */
+export const ALL_LESSONS = '#lessons';
 
 export function BrandLink(): JSX.Element {
   return (

@@ -14,7 +14,7 @@ import { describeEvent } from './sentences.js';
  */
 export type EventPredicate = (event: TraceEvent, content: Plain, changes?: readonly Change[]) => boolean;
 
-const CLIENT_NAME = /^c\d+$/;
+export const CLIENT_NAME = /^c\d+$/;
 const COMPARISON = /^([\w.-]+)(:|=|>=|<=|>|<)(.+)$/;
 
 /** Parses a search query. Returns null if the query is blank. */

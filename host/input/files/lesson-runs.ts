@@ -8,7 +8,7 @@ import { REPRO_FORMAT, REPRO_VERSION } from '../../../harness/schema/repro-schem
 import { continuedScript } from '../../../harness/script/continued-script.js';
 import { runScript } from '../../../harness/script/run-script.js';
 import type { Lesson } from '../../../teaching/reader/lesson.js';
-import { loadScenario } from '../loading/load.js';
+import type { LoadScenario } from '../loading/load.js';
 import { loadOnce, loadScenarioOf } from '../loading/loaded-scenarios.js';
 import { programOfRun } from '../loading/own-program.js';
 import { isScript, readText, shown, storedPath } from './files.js';
@@ -33,7 +33,7 @@ export interface LessonRuns {
  *
  * @throws UsageError with the line of the step, if a file cannot be shown
  */
-export async function lessonRuns({ steps }: Lesson, lessonFile: string): Promise<LessonRuns> {
+export async function lessonRuns({ steps }: Lesson, lessonFile: string, load: LoadScenario): Promise<LessonRuns> {
   const runs: Record<string, string> = {};
   const scenarios = new Map<string, Scenario>();
   const programs = new Set<string>();
@@ -47,13 +47,13 @@ export async function lessonRuns({ steps }: Lesson, lessonFile: string): Promise
     const file = resolve(dirname(lessonFile), name);
     if (!existsSync(file))
       fail('expected a scenario, a script or a repro beside the lesson, but there is no such file');
-    const { repro, source, settings } = await runOf(file);
+    const { repro, source, settings } = await runOf(file, load);
     runs[name] = repro;
     const program =
       programOfRun(source, settings) ?? fail('a browser cannot run this scenario, because it needs other packages');
     if (program !== '') programs.add(program);
     if (source === undefined) continue;
-    const scenario = await loadOnce(source, {}, loadScenario);
+    const scenario = await loadOnce(source, {}, load);
     if ((scenarios.get(scenario.name) ?? scenario).file !== scenario.file)
       fail(`another file of the lesson also has a scenario named ${scenario.name}; rename one of them`);
     scenarios.set(scenario.name, scenario);
@@ -64,10 +64,11 @@ export async function lessonRuns({ steps }: Lesson, lessonFile: string): Promise
 /** Returns the repro of a file's run, and the file of its scenario unless that is built in. */
 async function runOf(
   file: string,
+  load: LoadScenario,
 ): Promise<{ readonly repro: string; readonly source: string | undefined; readonly settings?: Settings | undefined }> {
   const text = readText(file);
   if (isScript(file)) {
-    const protocolNamed = await protocolOfScript(text, file, loadScenario);
+    const protocolNamed = await protocolOfScript(text, file, load);
     const { run, seed, bug } = runScript(text, { file: shown(file), protocolNamed });
     const { scenario, interventions } = continuedScript(run);
     const continued = runScenario(scenario, { seed, interventions, ...(bug !== undefined && { bug }) });
@@ -75,14 +76,14 @@ async function runOf(
   }
   if (isReplayed(file)) {
     const repro = withLocatedScenario(readRepro(text, shown(file)), file);
-    if (repro.file !== undefined || settingFiles(repro.settings).length > 0) await loadScenarioOf(repro, loadScenario);
+    if (repro.file !== undefined || settingFiles(repro.settings).length > 0) await loadScenarioOf(repro, load);
     return {
       repro: reproText(repro),
       source: repro.file === undefined ? undefined : storedPath(repro.file),
       settings: repro.settings,
     };
   }
-  const loaded = await loadOnce(file, {}, loadScenario);
+  const loaded = await loadOnce(file, {}, load);
   const repro = {
     format: REPRO_FORMAT,
     version: REPRO_VERSION,

@@ -23,10 +23,7 @@ export interface PageOptions {
 /** The built-in lesson that `open` accepts by its name. */
 export const CAP_LESSON = 'cap';
 
-/**
- * Returns a function that renders the page. A lesson is re-read on each call, so that a reload shows the author's
- * edits.
- */
+/** Returns a function that renders the page. */
 export async function pageFor(
   target: string | undefined,
   options: PageOptions,
@@ -68,7 +65,10 @@ function beginningOf(file: string): string {
 }
 
 async function pageOfTarget(target: string, options: PageOptions, executor: Executor): Promise<() => string> {
-  if (isLesson(target)) return (await import('./teaching-pages.js')).lessonPage(target, options.onNote);
+  if (isLesson(target)) {
+    const page = await (await import('./teaching-pages.js')).lessonPage(target, executor, options.onNote);
+    return () => page;
+  }
   const { withPlayground } = await import('../../../analysis/report/embed/embed-run.js');
   const html = await pageOf(target, options, executor).then(
     (page) => withPlayground(page, pageHtml()),

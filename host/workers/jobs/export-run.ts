@@ -66,7 +66,7 @@ export async function exportRun(
     if (out === undefined) for (const piece of [text].flat()) print(piece.trimEnd());
     else writeOutput(out, [text].flat(), sourceOutput(out, 'export'));
   };
-  if (isLesson(file) || isCodeFile(file)) write(await teachingPage(file, to, onNote));
+  if (isLesson(file) || isCodeFile(file)) write(await teachingPage(file, to, executor, onNote));
   else if (to === 'html') await writePage(file, out!, executor);
   else if (to === 'repro') write(reproTextFor(await reproIn(file, executor), out));
   else if (to === 'test' && out !== undefined) await writeTest(out, await reproIn(file, executor));
@@ -96,9 +96,14 @@ function checkFlags({ to, out, from, until, part }: ExportFlags): void {
   if (out !== undefined && to === 'test') checkTestName(out);
 }
 
-async function teachingPage(file: string, to: string, onNote: (note: string) => void): Promise<string> {
+async function teachingPage(
+  file: string,
+  to: string,
+  executor: Executor,
+  onNote: (note: string) => void,
+): Promise<string> {
   const { exercisePage, lessonPage } = await import('../../input/files/teaching-pages.js');
-  const html = isLesson(file) ? (await lessonPage(file, onNote))() : await exercisePage(file, onNote);
+  const html = isLesson(file) ? await lessonPage(file, executor, onNote) : await exercisePage(file, onNote);
   if (html === undefined)
     throw new UsageError(
       'exercise',

@@ -95,9 +95,7 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
     case 'outside-state':
       return (await import('../jobs/outside-state-job.js')).executeOutsideState(job, load, host);
     case 'has-swarm':
-      return addsFaults(
-        await (await import('../../input/loading/loaded-scenarios.js')).loadOnce(job.target, job.settings, load),
-      );
+      return hasSwarm(job, load);
     case 'load-trial':
       return (await import('../jobs/measure-job.js')).executeLoadTrial(job, load, host);
     case 'test-quorums':
@@ -129,6 +127,8 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
       return (await import('../jobs/script-repro-job.js')).executeScriptRepro(job, load, host);
     case 'script':
       return (await import('../jobs/script-job.js')).executeScript(job, load, host);
+    case 'lesson':
+      return (await import('../jobs/lesson-job.js')).executeLesson(job, load);
     case 'maelstrom':
       return (await import('../../programs/real/maelstrom/maelstrom-job.js')).executeMaelstrom(job, host);
     case 'follow':
@@ -146,6 +146,11 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
       // The parameter's type admits only the jobs that run repros, so a new kind needs a case.
       return (await import('../jobs/repros-job.js')).executeReproJob(job, load, host);
   }
+}
+
+async function hasSwarm(job: Extract<RunningJob, { kind: 'has-swarm' }>, load: JobContext['load']): Promise<boolean> {
+  const { loadOnce } = await import('../../input/loading/loaded-scenarios.js');
+  return addsFaults(await loadOnce(job.target, job.settings, load));
 }
 
 function progressTo(post: JobContext['post']): (done: number) => void {

@@ -13,6 +13,7 @@ import type {
   VerifyReport,
 } from '../../../analysis/report/json/reports.js';
 import type { MaelstromReport } from '../../../analysis/report/json/maelstrom-report.js';
+import type { OwnLesson } from '../../../analysis/report/embed/embed-run.js';
 import type { ScriptReport } from '../../../analysis/report/json/script-report.js';
 import type { Settings } from '../../../harness/index.js';
 import type { CapCosts, CapReport, CutMeasurement } from '../../../scenarios/cap/cap.js';
@@ -237,6 +238,8 @@ export type Job =
   /** Fuzzes the generic scenario with no bug enabled. */
   | { readonly kind: 'generic-control'; readonly protocol: string; readonly seed: string; readonly seeds: number }
   | ({ readonly kind: 'script'; readonly file: string } & Pick<RunOutputs, 'traceFile' | 'htmlFile'>)
+  /** Checks a lesson, with its runs and solutions, and collects its files. */
+  | { readonly kind: 'lesson'; readonly file: string }
   /** Turns a script into a repro: its own run, or the start of an exploration. */
   | {
       readonly kind: 'script-repro';
@@ -385,6 +388,7 @@ export interface JobResults {
   /** Null if the job was cancelled. */
   grade: Findings | null;
   script: ScriptReport;
+  lesson: { readonly lesson: OwnLesson; readonly notes: readonly string[] };
   /** `at` is the number of events of the script. */
   'script-repro': { readonly repro: Repro; readonly at: number; readonly violated?: string | undefined };
   maelstrom: MaelstromReport & { readonly repro?: Repro };

@@ -76,6 +76,16 @@ it.each([
   expect(await place.refusal(['export', 'events.jsonl', ...flags])).toContain(says);
 });
 
+it('refuses a lesson whose solution does not finish its task, and names a task without one', async () => {
+  const task = '# T\n\n## One\n\n```step\nscenario: two-generals/intro\ntry: Crash a.\ncheck: crash node:a\n```\n';
+  const exported = (text: string) => ['export', place.write('task.md', text), '--to', 'html', '--out', 'task.html'];
+  const unfinished = task.replace('try:', 'solution: [{ do: pause, target: b }]\n$&');
+  const refusal = 'task.md:6:1: the solution does not finish this task';
+  expect(await place.refusal(exported(unfinished))).toContain(refusal);
+  expect(await place.refusal(['open', 'task.md', '--port', '0'])).toContain(refusal);
+  expect((await place.run(exported(task))).stderr).toContain('task.md:6: this task has no solution');
+});
+
 it('turns a lesson with its images into one page, and names an image that it cannot show', async () => {
   const step = '```step\nscenario: two-generals/intro\n```';
   place.write('states.svg', '<svg/>');

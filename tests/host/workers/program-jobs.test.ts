@@ -73,6 +73,7 @@ const JOBS: {
   'outside-state': null,
   'has-swarm': null,
   'script-repro': null,
+  lesson: null,
   counterexample: null,
   check: null,
   cap: null,

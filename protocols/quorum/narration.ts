@@ -57,6 +57,7 @@ export const quorumNarration: Narration<Quorum> = {
     has: storeText(store),
     'hints for': [...hints.keys()].join(' '),
   }),
+  mainFact: 'has',
   idea: quorumIdea,
   storedValue({ durable: { store, hints } }, key) {
     const copies = [store, ...hints.values()].flatMap((data) => data.get(key) ?? []);

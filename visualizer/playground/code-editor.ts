@@ -6,6 +6,7 @@ import {
   historyKeymap,
   indentWithTab,
   isolateHistory,
+  undo,
 } from '@codemirror/commands';
 import { typescriptLanguage } from '@codemirror/lang-javascript';
 import { bracketMatching, HighlightStyle, indentOnInput, syntaxHighlighting } from '@codemirror/language';
@@ -110,6 +111,11 @@ export class CodeEditor {
       annotations: isolateHistory.of('full'),
     });
     this.view.focus();
+  }
+
+  /** Takes back the latest edit, as Ctrl + Z does. */
+  undo(): void {
+    undo(this.view);
   }
 
   /** Shows an error and scrolls to it, or removes the error that is shown. */

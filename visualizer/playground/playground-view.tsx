@@ -3,7 +3,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import { Alert } from '../widgets/controls.js';
 import type { PlaygroundProps, StudentWork } from './student-work.js';
-import { Brand } from '../widgets/brand.js';
+import { ALL_LESSONS, Brand } from '../widgets/brand.js';
 import { saveFile } from '../widgets/save-file.js';
 import { RichText } from '../widgets/rich-text.js';
 import { updateSignal } from '../widgets/update-signal.js';
@@ -63,7 +63,7 @@ export function PlaygroundView(props: PlaygroundProps): JSX.Element {
       <header>
         <Brand />
         <h1>{exercise.title}</h1>
-        <a href="#catalogue">all lessons</a>
+        <a href={ALL_LESSONS}>all lessons</a>
       </header>
       <section class="panel" aria-label="Task" tabIndex={0}>
         <div class="lesson-text">
@@ -180,10 +180,13 @@ function Editor({ exercise, work, editor, isBusy, runTests }: EditorProps): JSX.
         <button type="button" onClick={() => replace(exercise.start)}>
           reset code
         </button>
+        <button type="button" onClick={() => editor.current?.undo()}>
+          undo
+        </button>
       </div>
       <p class="quiet" id="editor-help">
-        Your code stays in this browser and is not type-checked here. Ctrl + Z undoes any edit, including a reset or
-        opening a file. Tab indents; to leave the editor, press Esc and then Tab.
+        Your code stays in this browser and is not type-checked here. Undo (Ctrl + Z) takes back any edit, including a
+        reset or opening a file. Tab indents; to leave the editor, press Esc and then Tab.
       </p>
     </section>
   );

@@ -5,6 +5,7 @@ import type { Emblem } from '../../protocols/parts/narration.js';
 import type { RoleStyle } from '../../analysis/report/model/role-style.js';
 import type { NodeImage } from '../../analysis/report/model/node-states.js';
 import { nodeEmblem, nodeFacts, nodeTimeout } from '../../analysis/report/model/node-summary.js';
+import { narrationOf } from '../../analysis/report/model/protocol-views.js';
 import type { RunModel } from '../../analysis/report/model/run-model.js';
 import { useRun } from '../view/view-context.js';
 import { Shape } from './shapes.js';
@@ -84,6 +85,7 @@ export function NodeBadge(props: NodeBadgeProps): JSX.Element | null {
               {...innerTexts(model, props, place, term)}
               node={name}
               emblem={emblem}
+              hasFacts={layout.detail === 'facts'}
               scale={(layout.scale * place.radius) / RADIUS}
             />
           </g>
@@ -179,15 +181,20 @@ type NameProps = Readonly<Record<'name' | 'term', string>>;
 interface FaceProps extends NameProps {
   readonly node: string;
   readonly emblem: Emblem | undefined;
+  /** True if the node's facts are drawn beside it. */
+  readonly hasFacts: boolean;
   /** The number of CSS pixels in one unit of the node. */
   readonly scale: number;
 }
 
 /** The inside of a node: its name with its emblem, with the value that it stores, or with its term. */
-function Face({ node, emblem, name, term, scale }: FaceProps): JSX.Element {
-  const { sideBySide, player } = useRun();
-  if (emblem === undefined)
-    return <Name name={name} term={sideBySide?.valueText(node, player.cursor.value) ?? term} scale={scale} />;
+function Face({ node, emblem, name, term, hasFacts, scale }: FaceProps): JSX.Element {
+  const { model, sideBySide, player } = useRun();
+  if (emblem === undefined) {
+    const cursor = player.cursor.value;
+    const value = sideBySide?.valueText(node, cursor) ?? (hasFacts ? undefined : mainFactOf(model, node, cursor));
+    return <Name name={name} term={value ?? term} scale={scale} />;
+  }
   return (
     <>
       <path class="emblem" d={emblem.path} transform="translate(0 -10)" />
@@ -196,6 +203,16 @@ function Face({ node, emblem, name, term, scale }: FaceProps): JSX.Element {
       </text>
     </>
   );
+}
+
+/** A longer fact would cover the node's neighbours. */
+const MAIN_FACT_LENGTH_MAX = 8;
+
+function mainFactOf(model: RunModel, node: string, cursor: number): string | undefined {
+  const { mainFact } = narrationOf(model, node);
+  if (mainFact === undefined || model.parts.length > 0) return undefined;
+  const fact = nodeFacts(model, node, cursor).find(({ name }) => name === mainFact);
+  return fact && clip(fact.value, MAIN_FACT_LENGTH_MAX);
 }
 
 function Name({ name, term, scale }: NameProps & Pick<FaceProps, 'scale'>): JSX.Element {

@@ -59,6 +59,7 @@ function Picture({ width, height }: Size): JSX.Element {
   return (
     <>
       <svg
+        class={live === null ? undefined : 'is-live'}
         viewBox={`0 0 ${layout.width} ${layout.height}`}
         style={`--legible: ${legibleSize(0, layout.scale)}px`}
         role="group"

@@ -40,7 +40,7 @@ export async function loadPairView(view: ViewContext, live: InteractiveRun, pair
     ...own,
     title,
     live: shared,
-    sideBySide: sideBySideOf(own, pair, options['n'] as number),
+    sideBySide: sideBySideOf(own, pair, options),
   });
   const main = storeView(quorumTitle(options), view);
   const other = storeView(
@@ -85,7 +85,12 @@ function sharedControls(live: InteractiveRun, view: ViewContext, { key }: StoreP
   return { ...live, setup, change: (_, actions) => live.change({ time: Math.floor(player.now.peek()) }, actions) };
 }
 
-function sideBySideOf({ model }: ViewContext, { sites, homes, key }: StorePair, replicas: number): SideBySide {
+function sideBySideOf(
+  { model }: ViewContext,
+  { sites, homes, key }: StorePair,
+  options: PairedRun['options'],
+): SideBySide {
+  const replicas = options['n'] as number;
   const holds = (test: 'isUncommitted' | 'isStandIn', node: string, cursor: number): boolean => {
     const pictured = picturedNode<AnyShape>(node, model.states.at(cursor).get(node));
     return pictured !== null && attempt(() => narrationOf(model, node)[test]?.(pictured, key, replicas)) === true;
@@ -102,6 +107,8 @@ function sideBySideOf({ model }: ViewContext, { sites, homes, key }: StorePair, 
       const text = value === undefined ? '' : `${key}=${showValue(value)}`;
       if (holds('isUncommitted', node, cursor)) return `${text}?`;
       if (!holds('isStandIn', node, cursor)) return text;
+      // In a strict quorum nobody stands in. A coordinator may keep a hint, but no read or write counts it.
+      if (options['sloppy'] !== true) return '';
       return text === '' ? 'spare' : `(${text})`;
     },
   };

@@ -42,7 +42,12 @@ export function Stage(props: { readonly lesson: LessonPlayer | undefined; readon
     if (lower === 'history' || (lower === 'load' && view.model.parts.length > 0)) view.lowerPanel.value = lower;
   }, [lower]);
   return (
-    <main class="stage" data-lesson={lesson === undefined ? undefined : ''} data-asks={isAsking ? '' : undefined}>
+    <main
+      class="stage"
+      data-lesson={lesson === undefined ? undefined : ''}
+      data-asks={isAsking ? '' : undefined}
+      data-pair={pair === undefined ? undefined : ''}
+    >
       {pair !== undefined && view.live !== null && comparedBranch(view) === undefined ? (
         <TwoStores pair={pair} live={view.live} isAsking={isAsking} hasNotes={lesson === undefined} />
       ) : (

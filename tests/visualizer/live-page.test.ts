@@ -252,7 +252,7 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
   });
 
   it(
-    'partitions on a horizontal swipe and scrolls on a vertical one',
+    'partitions on a swipe across the cluster, and scrolls on a swipe below it',
     optional("Chromium's touch events", !isFirefox),
     async () => {
       const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -270,7 +270,8 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
       await swipe((share) => ({ x: box.x + (0.05 + 0.9 * share) * box.width, y: middle }));
       await changed(page, 2);
       expect((await branches(page))[1]).toContain(expected);
-      await swipe((share) => ({ x: box.x + 0.5 * box.width, y: middle - 200 * share }));
+      const scene = (await page.locator('.scene').boundingBox())!;
+      await swipe((share) => ({ x: box.x + 0.5 * box.width, y: scene.y + scene.height + 30 - 200 * share }));
       await expect.poll(() => page.evaluate(() => scrollY)).toBeGreaterThan(50);
       expect(await page.locator('.branch-list button').count()).toBe(2);
       await close();

@@ -4,7 +4,7 @@ import { openRun, traceFooter, traceHeader, withSettings, type LiveRun, type Sce
 import { scenarioNamed } from '../../scenarios/index.js';
 import { readRepro } from '../../analysis/diagnosis/index.js';
 import { optionsOf, scenarioOf } from '../../analysis/diagnosis/repro/run-repro.js';
-import { engineActions, leaveScript } from '../../analysis/report/model/engine-actions.js';
+import { applyActions } from '../../analysis/report/model/engine-actions.js';
 import type { PageAction } from '../../analysis/report/model/page-action.js';
 import { roomForAction, type BranchPosition } from '../../analysis/report/model/room-for-action.js';
 import { buildRunModel, type RunModel } from '../../analysis/report/model/run-model.js';
@@ -45,13 +45,7 @@ export class StepRun {
     const run = runAt(roomForAction({ text: this.repro, place: begin.position }, (wanted) => runAt(wanted).simulation));
     const { simulation } = run;
     const sameEvents = simulation.events;
-    const dropped = simulation.interventions.slice(simulation.madeInterventions.length);
-    for (const action of actions) {
-      const translated = engineActions(simulation, action);
-      if ('refusal' in translated) throw new UsageError('no-effect', translated.refusal);
-      for (const step of translated.actions) simulation.intervene(step);
-    }
-    leaveScript(simulation, dropped);
+    applyActions(simulation, actions);
     const fork = { from: { record: model.record, fork: null }, sameEvents, changedEvents: simulation.events };
     return { record: recordOf(run), fork };
   }

@@ -1,14 +1,14 @@
 import type { Repro } from '../../analysis/diagnosis/index.js';
 import { optionsOf } from '../../analysis/diagnosis/repro/run-repro.js';
 import type { PageAction } from '../../analysis/report/model/page-action.js';
-import { UsageError, type Intervention, type PendingLook, type RunPosition } from '../../engine/index.js';
+import type { Intervention, PendingLook, RunPosition } from '../../engine/index.js';
 import { startsTwins } from '../../engine/layout/twin-names.js';
 import { historyCheckOf } from '../../harness/history/history-checks.js';
 import { openRun, type LiveRun, type RunOptions } from '../../harness/index.js';
 import { withCurrentLabel } from '../../harness/stored/runtime-version.js';
 import { isIntroductionName } from '../../scenarios/introductions.js';
 import { continuedRepro } from '../interactive/changed-repro.js';
-import { endScript, engineActions, isPossible, leaveScript } from '../../analysis/report/model/engine-actions.js';
+import { applyActions, endScript, isPossible } from '../../analysis/report/model/engine-actions.js';
 import type { KnownScenarios, LoadedRun } from './known-scenarios.js';
 import { keepQueuedRequests } from './queued-requests.js';
 import { roomForAction, type BranchPosition } from '../../analysis/report/model/room-for-action.js';
@@ -71,13 +71,7 @@ export class BranchEditor {
     const loaded = this.scenarios.read(position.text);
     const simulation = this.takeSimulation(position, loaded, actions);
     const sameEvents = simulation.events;
-    const dropped = simulation.interventions.slice(simulation.madeInterventions.length);
-    for (const action of actions) {
-      const translated = engineActions(simulation, action);
-      if ('refusal' in translated) throw new UsageError('no-effect', translated.refusal);
-      for (const step of translated.actions) simulation.intervene(step);
-    }
-    leaveScript(simulation, dropped);
+    applyActions(simulation, actions);
     const isTakenOver = takesOver && isIntroductionName(loaded.repro.scenario);
     if (isTakenOver) endScript(simulation);
     const fork = { sameEvents, changedEvents: simulation.events, time: simulation.now };

@@ -1,4 +1,10 @@
-import type { HandAction, Intervention, Simulation, TraceEvent } from '../../../engine/index.js';
+import {
+  UsageError,
+  type HandAction,
+  type Intervention,
+  type Simulation,
+  type TraceEvent,
+} from '../../../engine/index.js';
 import type { MessageAction, PageAction } from './page-action.js';
 
 /** A Bully follower needs two timeouts to start an election: one to probe the coordinator, and one for the answer. */
@@ -7,12 +13,27 @@ const TIMEOUTS_MAX = 2;
 type Expiry = Extract<HandAction, { readonly do: 'expire' }>;
 
 /** The engine's actions that carry out an action of the page, or the reason why it cannot work. */
-export type EngineActions = { readonly actions: readonly HandAction[] } | { readonly refusal: string };
+type EngineActions = { readonly actions: readonly HandAction[] } | { readonly refusal: string };
 
 /** Translates an action of the page at the simulation's position, without changing the run. */
-export function engineActions(simulation: Simulation, action: PageAction): EngineActions {
+function engineActions(simulation: Simulation, action: PageAction): EngineActions {
   if ('sentBy' in action) return onMessage(simulation, action);
   return action.do === 'expire' ? timeoutsOf(simulation, action) : { actions: [action] };
+}
+
+/**
+ * Applies actions of the page in order, at the simulation's position. They replace the interventions that lay ahead.
+ *
+ * @throws UsageError if an action is not possible there
+ */
+export function applyActions(simulation: Simulation, actions: readonly PageAction[]): void {
+  const dropped = simulation.interventions.slice(simulation.madeInterventions.length);
+  for (const action of actions) {
+    const translated = engineActions(simulation, action);
+    if ('refusal' in translated) throw new UsageError('no-effect', translated.refusal);
+    for (const step of translated.actions) simulation.intervene(step);
+  }
+  leaveScript(simulation, dropped);
 }
 
 export function isPossible(simulation: Simulation, action: PageAction): boolean {
@@ -27,7 +48,7 @@ export function endScript(simulation: Simulation): void {
 }
 
 /** An action in the middle of a script replaces the script's remaining steps, so clocks have to start running there. */
-export function leaveScript(simulation: Simulation, dropped: readonly Intervention[]): void {
+function leaveScript(simulation: Simulation, dropped: readonly Intervention[]): void {
   const last = dropped.find((action) => action.do === 'unfreeze');
   if (last === undefined || simulation.system.kernel.recorder.stopping) return;
   for (const action of dropped) {

@@ -110,8 +110,7 @@ export class Kernel {
     this.choices = new Choices(config.seed, config.choices, () => this.now);
     // State changes can be traced only if states are immutable values.
     const isRecorded = config.executionMode === 'recorded' || config.trace === 'states';
-    const needsWholeDrafts = config.disk !== undefined && !mayDraftOnlyDurable(config.protocol);
-    this.valueStates = isRecorded || config.live === true || needsWholeDrafts;
+    this.valueStates = isRecorded || config.live === true || needsWholeDrafts(config);
     this.countsMessages = config.live === true || (config.interventions ?? []).some((one) => 'message' in one);
     const nameOf = (index: number): string => this.endpointName(index);
     const isTraced = (config.trace ?? 'off') !== 'off' || config.compare === true;
@@ -253,4 +252,8 @@ export class Kernel {
       throw locateProblem(problem, value, what());
     }
   }
+}
+
+function needsWholeDrafts({ disk, protocol }: SimulationConfig): boolean {
+  return disk !== undefined && !mayDraftOnlyDurable(protocol);
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ms } from '../../engine/index.js';
-import { describeEvent } from '../../analysis/report/model/sentences.js';
+import { describeEvent } from '../../analysis/diagnosis/event-in-words.js';
 import { bullyIntro } from '../../scenarios/bully/intro.js';
 import { defineScenario, runScenario, withSettings, type Settings } from '../../harness/index.js';
 import { catalogue } from '../../scenarios/index.js';

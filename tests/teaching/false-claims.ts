@@ -4,7 +4,7 @@ import { figures } from '../../protocols/figures.js';
 import type { PicturedNode } from '../../protocols/parts/figure.js';
 import { nodeFacts } from '../../analysis/report/model/node-summary.js';
 import type { RunModel } from '../../analysis/report/model/run-model.js';
-import { describeEvent } from '../../analysis/report/model/sentences.js';
+import { describeEvent } from '../../analysis/diagnosis/event-in-words.js';
 import type { Scenario } from '../../harness/index.js';
 import { scenarioNamed } from '../../scenarios/index.js';
 

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { PageRecord } from '../../analysis/report/embed/embed-run.js';
 import { shownOutcome } from '../../analysis/report/model/shown-verdict.js';
-import { describeEvent } from '../../analysis/report/model/sentences.js';
+import { describeEvent } from '../../analysis/diagnosis/event-in-words.js';
 import { ownProgram, whyNoProgram } from '../../host/input/loading/own-program.js';
 import { changedRepro } from '../../visualizer/interactive/changed-repro.js';
 import { makeInteractiveRun } from '../../visualizer/interactive/interactive-run.js';

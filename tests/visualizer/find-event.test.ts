@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { messageLabel } from '../../analysis/report/model/message-label.js';
 import { abbreviateOperation, describeOperation } from '../../analysis/report/model/operations.js';
 import { buildRunModel, type RunModel } from '../../analysis/report/model/run-model.js';
-import { describeEvent } from '../../analysis/report/model/sentences.js';
+import { describeEvent } from '../../analysis/diagnosis/event-in-words.js';
 import { formatSeconds } from '../../base/format-time.js';
 import { formatDuration } from '../../engine/index.js';
 import { clockText } from '../../visualizer/canvas/clock-text.js';

@@ -4,7 +4,7 @@ import { legible } from '../../checkers/report/legible.js';
 import type { TraceEvent } from '../../engine/index.js';
 import { outputLines } from '../../engine/trace/console-output.js';
 import { refusalBehind } from '../../analysis/report/model/refusals.js';
-import { describeEvent } from '../../analysis/report/model/sentences.js';
+import { describeEvent } from '../../analysis/diagnosis/event-in-words.js';
 import { packetInWords } from '../../analysis/diagnosis/explain/programs/packet-in-words.js';
 import { goTo } from '../playback/go-to.js';
 import { PlainTree } from '../state/plain-tree.js';

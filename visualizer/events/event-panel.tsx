@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { describeEvent } from '../../analysis/report/model/sentences.js';
+import { describeEvent } from '../../analysis/diagnosis/event-in-words.js';
 import { clockText } from '../canvas/clock-text.js';
 import { lazy } from '../widgets/lazy.js';
 import { useRun } from '../view/view-context.js';

@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import { formatSeconds } from '../../base/format-time.js';
 import { legible } from '../../checkers/report/legible.js';
 import { outputLines } from '../../engine/trace/console-output.js';
-import { describeEvent } from '../../analysis/report/model/sentences.js';
+import { describeEvent } from '../../analysis/diagnosis/event-in-words.js';
 import { goTo } from '../playback/go-to.js';
 import { useRun, useRunEffect } from '../view/view-context.js';
 

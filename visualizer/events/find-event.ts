@@ -4,7 +4,7 @@ import { describeOperation } from '../../analysis/report/model/operations.js';
 import { perRun } from '../../analysis/report/model/protocol-views.js';
 import type { RunModel } from '../../analysis/report/model/run-model.js';
 import { parseSearch } from '../../analysis/report/model/search.js';
-import { describeEvent } from '../../analysis/report/model/sentences.js';
+import { describeEvent } from '../../analysis/diagnosis/event-in-words.js';
 import { stateBefore, variableChanges } from '../../analysis/report/model/variable-changes.js';
 import { formatSeconds } from '../../base/format-time.js';
 import { getOrInsert } from '../../base/maps.js';

@@ -2,7 +2,7 @@ import { signal, type ReadonlySignal } from '@preact/signals';
 import type { SteadyFact } from '../../analysis/diagnosis/explain/stall/steady-fact.js';
 import type { Comparison, PageExplanation } from '../../analysis/report/embed/page-explanation.js';
 import type { RunModel } from '../../analysis/report/model/run-model.js';
-import { describeEvent } from '../../analysis/report/model/sentences.js';
+import { describeEvent } from '../../analysis/diagnosis/event-in-words.js';
 import type { ViewContext } from '../view/view-context.js';
 
 /** A key step, with the position of its event. */

@@ -4,7 +4,7 @@ import { formatSeconds } from '../../base/format-time.js';
 import type { Repro } from '../../analysis/diagnosis/index.js';
 import { faultNoteOf } from '../../engine/faults/fault-note.js';
 import { messageActionText } from '../../analysis/diagnosis/explain/partition-in-words.js';
-import { describeEvent } from '../../analysis/report/model/sentences.js';
+import { describeEvent } from '../../analysis/diagnosis/event-in-words.js';
 import { isTakenOver } from '../../analysis/report/model/original-run.js';
 import { openRun } from '../view/view-address.js';
 import { changedRepro } from './changed-repro.js';

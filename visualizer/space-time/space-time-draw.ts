@@ -4,7 +4,7 @@ import type { MessageLeg } from '../../analysis/report/model/messages.js';
 import { firstAbove } from '../../analysis/report/model/interval-index.js';
 import { messageColour, messageLegend } from '../../analysis/report/model/message-groups.js';
 import { messageLabel } from '../../analysis/report/model/message-label.js';
-import { isCallTimeout } from '../../analysis/report/model/sentences.js';
+import { isCallTimeout } from '../../analysis/diagnosis/event-in-words.js';
 import { crossAt, fillTriangle, outlinedText, strokeSegments, type Segment } from '../canvas/pen.js';
 import { drawFaults, drawLanes, drawLaneLabels, drawParts, drawTicks } from './space-time-lanes.js';
 import { numberBoxes } from './draw-numbers.js';

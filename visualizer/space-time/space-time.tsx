@@ -4,7 +4,7 @@ import { useSignal, type Signal } from '@preact/signals';
 import { formatDuration } from '../../engine/index.js';
 import { messageLegend } from '../../analysis/report/model/message-groups.js';
 import type { RunModel } from '../../analysis/report/model/run-model.js';
-import { describeEvent } from '../../analysis/report/model/sentences.js';
+import { describeEvent } from '../../analysis/diagnosis/event-in-words.js';
 import { geometryOf, GUTTER, lanesHeight, type Geometry } from '../canvas/space-time-geometry.js';
 import { ClockPicker } from './clock-picker.js';
 import { drawCones } from './draw-cones.js';

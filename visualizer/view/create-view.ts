@@ -2,7 +2,7 @@ import { computed, signal, type Signal } from '@preact/signals';
 import type { PageRecord } from '../../analysis/report/embed/embed-run.js';
 import { previewLength } from '../../analysis/report/model/protocol-views.js';
 import { buildRunModel } from '../../analysis/report/model/run-model.js';
-import { describeEvent } from '../../analysis/report/model/sentences.js';
+import { describeEvent } from '../../analysis/diagnosis/event-in-words.js';
 import { createAxis } from '../canvas/axis.js';
 import type { Branch, InteractiveRun } from '../interactive/interactive-run.js';
 import { firstLowerPanel } from './lower-panel.js';

@@ -5,7 +5,8 @@ import { PURPOSE } from '../../../harness/run/purpose.js';
 import type { Repro } from '../repro/repro.js';
 import { executeRepro } from '../repro/run-repro.js';
 import { outcomeOf } from '../shrink/outcome.js';
-import { contentInWords, markInWords, stepInWords, WITH_STATES, type PlacedEvent } from './narrator.js';
+import { describeAtNode, markInWords } from '../event-in-words.js';
+import { contentInWords, stepInWords, WITH_STATES, type PlacedEvent } from './narrator.js';
 import { NOISE_FIELD, valueInWords } from './words.js';
 
 /** The step in which a planted bug caused the failure. */
@@ -108,7 +109,7 @@ function effectsOf(trace: TraceLog, step: number): string[] {
   }
   return [
     ...own.filter(({ kind }) => kind === 'mark').map(markInWords),
-    ...own.filter(({ kind }) => kind === 'halt').map(({ why }) => `halts: ${why}`),
+    ...own.filter(({ kind }) => kind === 'halt').map(describeAtNode),
     ...Array.from(receivers, ([says, to]) => `sends ${says} to ${to.join(', ')}`),
   ];
 }

@@ -10,17 +10,16 @@ import {
   type TraceEvent,
   type TraceLog,
 } from '../../../engine/index.js';
-import { TERMINATION_SIGNAL } from '../../../engine/nodes/signals.js';
 import { shorten } from '../../../engine/content/format-plain.js';
 import { APPLIED_MARK, RECENTLY_APPLIED } from '../../../engine/programs/applied-commands.js';
 import { changesBetween } from '../../../engine/trace/changes.js';
 import { printedLines } from '../../../engine/trace/console-output.js';
+import { describeAtNode, lossInWords, markInWords } from '../event-in-words.js';
 import { requestInWords, resultInWords, timeoutInWords } from './call-in-words.js';
 import { mayEndCall, TracedCalls, type TracedCall } from './calls.js';
 import { allChangesInWords, changesInWords } from './changes-in-words.js';
 import type { StepSource } from './data-flow/source-position.js';
 import { asked, completed, operation, reason, withShownInput } from './operation-in-words.js';
-import { faultEventInWords } from './partition-in-words.js';
 import { isHookMessage, isSocketPacket, packetInWords, segmentKey, sendOf } from './programs/packet-in-words.js';
 import { inWords, isEmpty, repeats, valueInWords } from './words.js';
 
@@ -342,20 +341,19 @@ export class Narrator {
   }
 
   private happened(event: TraceEvent): string | null {
-    const { kind, cause, name = '', why = '', body } = event;
+    const { kind, cause, why, body } = event;
     const call = kind === 'timer' ? this.callOf(event) : undefined;
     if (call !== undefined) return timeoutInWords(call);
     if (kind === 'info' && cause > 0 && this.trace.event(cause).name === 'reply:unknown')
       return `is told that ${asked(this.invocationOf(event))} may or may not have taken effect${reason(body)}`;
     switch (kind) {
       case 'timer':
-        return programTimerInWords(name, body) ?? inWords(`timer ${name} fires`, body);
       case 'crash':
-        return `crashes (${why})`;
+      case 'halt':
+      case 'fault':
+        return describeAtNode(event);
       case 'ok':
         return `completes ${completed(this.invocationOf(event), body)}`;
-      case 'fault':
-        return `${name === 'end' ? 'ended: ' : ''}${faultEventInWords(event)}`;
       case 'invoke':
         return `invokes ${asked(body)}`;
       case 'fail':
@@ -363,9 +361,7 @@ export class Narrator {
       case 'info':
         return `no response to ${asked(this.invocationOf(event))}${(body as { readonly error?: string }).error === 'timed out' ? '' : reason(body)}`;
       case 'start':
-        return why === 'first' ? null : `restarts${this.restoredTerm(event)}`;
-      case 'halt':
-        return `halts: ${why}`;
+        return why === 'first' ? null : describeAtNode(event) + this.restoredTerm(event);
       default:
         return null;
     }
@@ -388,24 +384,15 @@ export function linkOf(parts: Omit<ChainLink, 'says'>): ChainLink {
  * describes its cause instead.
  */
 export function stepInWords(trace: TraceLog, event: number): PlacedEvent | null {
-  const { kind, time, node, name, body } = trace.event(event);
+  const step = trace.event(event);
+  const { kind, time, node } = step;
   for (let id = event; id > 0; id = trace.event(id).cause) {
     const ids = new Set([id]);
     const words = new Narrator(trace, ids).describe(id) ?? new Narrator(trace, ids, { detailed: ids }).describe(id);
     if (words !== null) return { event, time, says: id === event ? words.says : `caused by ${words.says}` };
-    if (kind === 'timer') return { event, time, says: `${node}: ${inWords(`timer ${name} fires`, body)}` };
-    if (kind === 'start') return { event, time, says: `${node}: starts` };
+    if (kind === 'timer' || kind === 'start') return { event, time, says: `${node}: ${describeAtNode(step)}` };
   }
   return null;
-}
-
-/** Describes a timer of a program. Its key is its delay or its system call, followed by a serial number. */
-function programTimerInWords(name: string, key: Plain): string | undefined {
-  if (name === TERMINATION_SIGNAL) return `receives ${name}`;
-  const [, what] = /^(.*) #\d+$/s.exec(typeof key === 'string' ? key : '') ?? [];
-  if (what === undefined) return undefined;
-  if (name === 'preempted') return `resumes the preempted ${what}`;
-  return name === 'io' ? `${what} completes` : `${name} fires after ${what}`;
 }
 
 /** Shortens a list of a program's effects. One step can process a whole backlog, or change a whole database. */
@@ -433,16 +420,6 @@ function printedInWords(event: TraceEvent): string[] {
 /** The runtime's notes on a crash say what it has interrupted and lost. */
 function notesInWords({ kind, notes = [] }: TraceEvent): readonly string[] {
   return kind === 'crash' ? notes : firstFew(notes, 'notes');
-}
-
-/** Describes the drop of a message, with its reason unless it was random. */
-export function lossInWords({ why = 'lost' }: TraceEvent): string {
-  return why.startsWith('lost') ? 'lost' : `lost (${why})`;
-}
-
-export function markInWords({ name = '', body, why }: TraceEvent): string {
-  const says = inWords(name.replaceAll('-', ' '), body);
-  return why === undefined || says.includes(why) ? says : `${says}: ${why}`;
 }
 
 const REPLY_NAMES: Readonly<Record<string, string>> = {

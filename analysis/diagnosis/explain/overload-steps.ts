@@ -3,7 +3,8 @@ import { partOfNode } from '../../../engine/layout/parts-of.js';
 import { TIMEOUT_PREFIX } from '../../../engine/protocol/runtime.js';
 import type { ScenarioRun } from '../../../harness/index.js';
 import { loadChangesInWords } from './load-in-words.js';
-import { linkOf, markInWords, Narrator, type ChainLink } from './narrator.js';
+import { markInWords } from '../event-in-words.js';
+import { linkOf, Narrator, type ChainLink } from './narrator.js';
 import { isOutage, overloadOf } from './unrecovered.js';
 
 const FAULT_EVENTS_MAX = 4;

@@ -2,7 +2,7 @@ import { isRecord } from '../../../base/objects.js';
 import { outputLines } from '../../../engine/trace/console-output.js';
 import type { RunModel } from '../model/run-model.js';
 import { describeOperation } from '../model/operations.js';
-import { describeEvent } from '../model/sentences.js';
+import { describeEvent } from '../../diagnosis/event-in-words.js';
 import type { Stretch } from './stretch.js';
 
 /**

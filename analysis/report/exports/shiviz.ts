@@ -2,7 +2,7 @@ import { legible } from '../../../checkers/report/legible.js';
 import { vectorClocks } from '../../../engine/trace/vector-clock.js';
 import { outputLines } from '../../../engine/trace/console-output.js';
 import type { RunModel } from '../model/run-model.js';
-import { describeEvent } from '../model/sentences.js';
+import { describeEvent } from '../../diagnosis/event-in-words.js';
 import type { Stretch } from './stretch.js';
 
 /**

@@ -5,7 +5,7 @@ import type { Stretch } from '../exports/stretch.js';
 import type { FaultBand } from '../model/faults.js';
 import { laneOrder } from '../model/parts.js';
 import type { RunModel } from '../model/run-model.js';
-import { describeFault } from '../model/sentences.js';
+import { describeFault } from '../../diagnosis/event-in-words.js';
 import { arrowLabels, type TakenLine } from './arrow-labels.js';
 import { drawnMessages } from './drawn-messages.js';
 import {

@@ -1,5 +1,5 @@
 import type { TraceEvent } from '../../../engine/index.js';
-import { describeEvent } from './sentences.js';
+import { describeEvent } from '../../diagnosis/event-in-words.js';
 import { effectsOf } from './step-effects.js';
 
 /**

@@ -7,7 +7,7 @@ import { isRoutine, isSocketPacket, packetInWords } from '../../diagnosis/explai
 import type { MessageLeg } from './messages.js';
 import type { LogLine } from './program-logs.js';
 import type { RunModel } from './run-model.js';
-import { describeEvent } from './sentences.js';
+import { describeEvent } from '../../diagnosis/event-in-words.js';
 
 const COMPARED = ['time', 'kind', 'node', 'peer', 'name', 'body', 'changes'] as const;
 const LINES_MAX = 2_000;

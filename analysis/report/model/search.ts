@@ -1,7 +1,7 @@
 import { isRecord } from '../../../base/objects.js';
 import { formatPath, type Change, type Plain, type TraceEvent } from '../../../engine/index.js';
 import { faultNoteOf } from '../../../engine/faults/fault-note.js';
-import { describeEvent } from './sentences.js';
+import { describeEvent } from '../../diagnosis/event-in-words.js';
 
 /**
  * A predicate built from a search query. A query consists of words and field comparisons, all of which must match. For

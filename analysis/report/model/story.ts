@@ -13,7 +13,8 @@ import type { StoryLine } from '../json/reports.js';
 import { outputLines } from '../../../engine/trace/console-output.js';
 import { copiesByNode } from './parts.js';
 import type { RoleStyle } from './role-style.js';
-import { describeEvent, describeViolation } from './sentences.js';
+import { describeEvent } from '../../diagnosis/event-in-words.js';
+import { describeViolation } from './sentences.js';
 
 export type StoryKind = 'published' | 'fault' | 'role' | 'mark' | 'violation' | 'output';
 

@@ -1,5 +1,6 @@
 import { formatPlain, shorten } from '../../../engine/content/format-plain.js';
 import { formatDuration } from '../../../engine/index.js';
+import { describeEvent } from '../../diagnosis/event-in-words.js';
 import type { PathStep, StepMessage } from './model/step.js';
 
 const VALUES_MAX = 70;
@@ -14,40 +15,43 @@ export function stepsInWords(steps: readonly PathStep[]): string[] {
 function actionInWords(step: PathStep): string {
   switch (step.kind) {
     case 'start':
-      return `${step.node} starts`;
+    case 'restart':
+      return describeEvent({ kind: 'start', node: step.node, why: step.kind === 'start' ? 'first' : 'restart' });
     case 'deliver':
-      return `${step.message.to} receives ${messageInWords(step.message)} from ${step.message.from}`;
+      return arrivalInWords(step.message, messageInWords(step.message));
     case 'lose':
     case 'duplicate': {
       const { from, to } = step.message;
       return `${messageInWords(step.message)} from ${from} to ${to} is ${step.kind === 'lose' ? 'lost' : 'duplicated'}`;
     }
     case 'timer':
-      return `the timer ${step.name}${step.key === undefined ? '' : ` ${step.key}`} of ${step.node} fires`;
+      return describeEvent({ kind: 'timer', node: step.node, name: step.name, body: step.key });
     case 'request':
       return `${step.client} sends ${step.name}${values(step.args)} to ${step.target}${step.attempt > 1 ? ' again' : ''}`;
     case 'issue':
       return `${step.client} sends ${step.name}${values(step.args)}${step.attempt > 1 ? ' again' : ''}, which is delayed`;
     case 'late-request':
-      return `${step.target} receives the delayed ${step.name}${values(step.args)} from ${step.client}`;
+      return arrivalInWords({ from: step.client, to: step.target }, `the delayed ${step.name}${values(step.args)}`);
     case 'late-reply':
-      return `${step.message.to} receives the delayed ${messageInWords(step.message)} from ${step.message.from}`;
+      return arrivalInWords(step.message, `the delayed ${messageInWords(step.message)}`);
     case 'client-timeout':
       return `${step.client} stops waiting`;
     case 'crash':
-      return `${step.node} crashes${lostWrites(step)}`;
-    case 'restart':
-      return `${step.node} restarts`;
+      return describeEvent({ kind: 'crash', node: step.node }) + lostWrites(step);
     case 'reset':
     case 'reopen':
       return `the connection between ${step.nodes.join(' and ')} ${step.kind === 'reset' ? 'breaks' : 'reopens'}`;
     case 'connection':
-      return `${step.node} notices that its connection to ${step.peer} is ${step.event}`;
+      return describeEvent({ kind: 'connection', node: step.node, peer: step.peer, name: step.event });
     case 'synced':
-      return `a disk sync of ${step.node} completes`;
+      return describeEvent({ kind: 'sync', node: step.node });
     case 'tick':
       return `${formatDuration(step.byUs)} pass`;
   }
+}
+
+function arrivalInWords({ from, to }: Pick<StepMessage, 'from' | 'to'>, name: string): string {
+  return describeEvent({ kind: 'deliver', node: to, peer: from, name });
 }
 
 function lostWrites({ choices: [survivors] }: PathStep): string {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { formatSeconds } from '../../../base/format-time.js';
-import { lossInWords } from '../../../analysis/diagnosis/explain/narrator.js';
+import { lossInWords } from '../../../analysis/diagnosis/event-in-words.js';
 import { messageKind } from '../../../analysis/diagnosis/explain/stall/behaviour.js';
 import { shownValue, sizeOf } from '../../../analysis/diagnosis/explain/stall/state-fields.js';
 import type { SteadyFact, SteadyState } from '../../../analysis/diagnosis/index.js';

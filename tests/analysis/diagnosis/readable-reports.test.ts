@@ -4,7 +4,7 @@ import { keyFindingsOf } from '../../../analysis/diagnosis/explain/chain.js';
 import { makeRepro, neededParts, tryRepro, type Repro } from '../../../analysis/diagnosis/index.js';
 import { defineProtocol, invariant, ms, type RequestRef } from '../../../engine/index.js';
 import { defineScenario, runScenario, StillRun, type Scenario, type ScenarioInput } from '../../../harness/index.js';
-import { describeEvent } from '../../../analysis/report/model/sentences.js';
+import { describeEvent } from '../../../analysis/diagnosis/event-in-words.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
 
 interface Slow {

@@ -7,7 +7,7 @@ import { latencyPage } from '../../../analysis/report/html/pages/latency-page.js
 import { runShape, type RunReport } from '../../../analysis/report/json/reports.js';
 import { plottedWindows } from '../../../analysis/report/model/parts.js';
 import { buildRunModel } from '../../../analysis/report/model/run-model.js';
-import { describeEvent, isCallTimeout } from '../../../analysis/report/model/sentences.js';
+import { describeEvent, isCallTimeout } from '../../../analysis/diagnosis/event-in-words.js';
 import { listScreen } from '../../../analysis/report/text/list-screen.js';
 import { partLines } from '../../../analysis/report/text/part-lines.js';
 import { runScreen } from '../../../analysis/report/text/run-screen.js';

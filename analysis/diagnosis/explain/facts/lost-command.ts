@@ -3,7 +3,8 @@ import type { LibrarySteps } from '../library/library-steps.js';
 import { contentInWords } from '../narrator.js';
 import type { RunRecord, Step, Witness } from '../record/run-record.js';
 import { acknowledgementOf, contains, firstReceipts, writtenBy } from './client-writes.js';
-import { occasionOf, suspectAt, type ProvenFact } from './proven-fact.js';
+import { occasionOf } from '../../event-in-words.js';
+import { suspectAt, type ProvenFact } from './proven-fact.js';
 
 /**
  * Follows a command that a replicated log has lost: one that was acknowledged and never applied, or the two that were

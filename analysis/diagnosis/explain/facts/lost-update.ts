@@ -5,7 +5,8 @@ import { hasPart, occurrenceTest, partInWords } from '../../../../engine/program
 import { valueAt } from '../../../../engine/trace/changes.js';
 import type { RunRecord, Witness } from '../record/run-record.js';
 import { acknowledgementOf, firstReceipts, writtenBy } from './client-writes.js';
-import { occasionOf, suspectAt, type ProvenFact } from './proven-fact.js';
+import { occasionOf } from '../../event-in-words.js';
+import { suspectAt, type ProvenFact } from './proven-fact.js';
 
 /** A condition of documents, such as having a certain element or lacking it, which an update makes true. */
 interface Update {

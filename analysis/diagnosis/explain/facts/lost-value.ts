@@ -8,7 +8,8 @@ import { abridgeValue } from '../story/abridge.js';
 import { crashBefore, focusOn, hasDiskFaultBefore, unsyncedPromise } from '../value/unsynced-promise.js';
 import { isEmpty, isTimestamp } from '../words.js';
 import { acknowledgementOf, contains } from './client-writes.js';
-import { occasionOf, suspectAt, type ProvenFact } from './proven-fact.js';
+import { occasionOf } from '../../event-in-words.js';
+import { suspectAt, type ProvenFact } from './proven-fact.js';
 
 const VALUE_LENGTH = 36;
 const STEPS_MAX = 12;

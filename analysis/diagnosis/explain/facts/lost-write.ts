@@ -7,7 +7,8 @@ import { ClientValues, valueName, type ClientValue, type Miss } from '../value/c
 import { copiesIn, type Half } from '../value/copies.js';
 import { gainWitness, lifeWitnesses, whereabouts } from '../value/life-witnesses.js';
 import { ValueLife, type Move } from '../value/value-life.js';
-import { occasionOf, suspectAt, type ProvenFact } from './proven-fact.js';
+import { occasionOf } from '../../event-in-words.js';
+import { suspectAt, type ProvenFact } from './proven-fact.js';
 
 /** Each value that is followed costs a pass over all steps. */
 const FOLLOWED_MAX = 8;

@@ -4,7 +4,8 @@ import { valueInWords } from '../words.js';
 import type { Commit, Election, LibrarySteps } from '../library/library-steps.js';
 import type { RunRecord } from '../record/run-record.js';
 import { contains } from './client-writes.js';
-import { occasionOf, suspectAt, type ProvenFact } from './proven-fact.js';
+import { occasionOf } from '../../event-in-words.js';
+import { suspectAt, type ProvenFact } from './proven-fact.js';
 
 /** A node may learn of a commit from a message, which follows an acknowledgement, which follows a proposal. */
 const COMMIT_CAUSES_MAX = 3;

@@ -3,7 +3,8 @@ import type { TraceEvent } from '../../../../engine/index.js';
 import { overlaps, type Path } from '../data-flow/state-reads.js';
 import type { RunRecord, Step } from '../record/run-record.js';
 import { isTimestamp } from '../words.js';
-import { occasionOf, suspectAt, type ProvenFact } from './proven-fact.js';
+import { occasionOf } from '../../event-in-words.js';
+import { suspectAt, type ProvenFact } from './proven-fact.js';
 
 /** The reason why a message is outdated, with the step that made it so. */
 interface Outdating {

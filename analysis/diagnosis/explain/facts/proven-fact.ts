@@ -23,22 +23,6 @@ export function suspectAt(record: RunRecord, { id }: TraceEvent, says: string, f
   return position && { ...position, says, event: id };
 }
 
-/** Describes the trigger of a step, as in `n2 gets Vote from n1`. */
-export function occasionOf(event: TraceEvent): string {
-  return `${event.node} ${triggerOf(event)}`;
-}
-
-function triggerOf({ kind, name = '', peer, why }: TraceEvent): string {
-  if (kind === 'deliver') return `gets ${name.replace(/^request:/, '')} from ${peer}`;
-  if (kind === 'invoke') return `begins ${name}`;
-  if (kind === 'start') return why === 'first' ? 'starts' : 'restarts';
-  if (kind === 'connection') return `sees its connection to ${peer} ${name}`;
-  if (name === 'preempted') return 'continues after a preemption';
-  if (name === 'timer') return 'runs a timer';
-  if (kind === 'sync') return name === 'onDisk.failed' ? 'sees a disk sync fail' : 'completes a disk sync';
-  return name === 'io' ? 'continues after I/O' : `runs the timer ${name}`;
-}
-
 /** Returns a fact whose steps every story has anyway. */
 export function factOfLine(suspect: Suspect): ProvenFact {
   return { witnesses: [], suspect };

@@ -2,7 +2,8 @@ import { formatSeconds } from '../../../../base/format-time.js';
 import { plainEquals } from '../../../../engine/index.js';
 import type { RunRecord, Step } from '../record/run-record.js';
 import { isTimestamp } from '../words.js';
-import { occasionOf, suspectAt, type ProvenFact } from './proven-fact.js';
+import { occasionOf } from '../../event-in-words.js';
+import { suspectAt, type ProvenFact } from './proven-fact.js';
 
 const STEPS_MAX = 12;
 

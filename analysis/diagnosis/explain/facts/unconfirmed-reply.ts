@@ -1,7 +1,8 @@
 import { evidenceOf } from '../data-flow/operations.js';
 import { servedOperations } from '../programs/served-operations.js';
 import type { RunRecord } from '../record/run-record.js';
-import { occasionOf, suspectAt, type ProvenFact } from './proven-fact.js';
+import { occasionOf } from '../../event-in-words.js';
+import { suspectAt, type ProvenFact } from './proven-fact.js';
 
 /** Finds the operations of a checker's evidence that a member of a consensus group has answered on its own. */
 export function unconfirmedReplies(record: RunRecord): ProvenFact[] {

@@ -1,7 +1,8 @@
 import { valueAt } from '../../../../engine/trace/changes.js';
 import { handlerKey, type RunRecord, type Step } from '../record/run-record.js';
 import { isEmpty, isTimestamp } from '../words.js';
-import { occasionOf, suspectAt, type ProvenFact } from './proven-fact.js';
+import { occasionOf } from '../../event-in-words.js';
+import { suspectAt, type ProvenFact } from './proven-fact.js';
 
 const STEPS_MAX = 4;
 /** The number of other steps of a handler that are examined. */

@@ -3,7 +3,8 @@ import { applyChanges, plainEquals, type Plain } from '../../../../engine/index.
 import { valueAt } from '../../../../engine/trace/changes.js';
 import { decidingLine } from '../data-flow/call-site.js';
 import type { Path } from '../data-flow/state-reads.js';
-import { occasionOf, type ProvenFact } from '../facts/proven-fact.js';
+import { occasionOf } from '../../event-in-words.js';
+import { type ProvenFact } from '../facts/proven-fact.js';
 import { handlerKey, type Execute, type Step } from '../record/run-record.js';
 import { carries, isIdle, isRequest, redirects } from './behaviour.js';
 import { fieldWrite, sinceFact } from './last-write.js';

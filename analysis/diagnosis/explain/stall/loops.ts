@@ -4,7 +4,7 @@ import { plainEquals, type TraceEvent } from '../../../../engine/index.js';
 import { valueAt } from '../../../../engine/trace/changes.js';
 import { roughly } from '../../../../harness/wording/warning-text.js';
 import { textWithoutBase64 } from '../library/base64.js';
-import { lossInWords } from '../narrator.js';
+import { lossInWords } from '../../event-in-words.js';
 import { abridge, RANK, type Leaf } from '../story/abridge.js';
 import { informativeFields } from '../words.js';
 import { isIdle, isReply, isRequest, messageKind, REDIRECT, SERVED } from './behaviour.js';

@@ -1,6 +1,6 @@
 import { formatSeconds } from '../../../../base/format-time.js';
 import type { Micros, TraceEvent } from '../../../../engine/index.js';
-import { occasionOf } from '../facts/proven-fact.js';
+import { occasionOf } from '../../event-in-words.js';
 import type { Step } from '../record/run-record.js';
 import { likewise, steadyFact, type SteadyFact } from './steady-fact.js';
 import type { SteadyPeriod } from './steady-period.js';

@@ -4,7 +4,7 @@ import { oneLine } from '../../../../harness/wording/warning-text.js';
 import { requestInWords } from '../call-in-words.js';
 import { operationsOf } from '../data-flow/operations.js';
 import type { Focus } from '../data-flow/source-position.js';
-import { lossInWords } from '../narrator.js';
+import { lossInWords } from '../../event-in-words.js';
 import type { Step } from '../record/run-record.js';
 import {
   carries,

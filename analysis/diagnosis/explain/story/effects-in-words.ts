@@ -6,6 +6,7 @@ import { formatDuration, type Plain, type TraceEvent } from '../../../../engine/
 import { MEMBERSHIP_MARKS } from '../../../../engine/membership/membership-config.js';
 import { formatPath, valueAt } from '../../../../engine/trace/changes.js';
 import { LEADING_ROLES } from '../../../../engine/membership/service-quorums.js';
+import { describeAtNode } from '../../event-in-words.js';
 import { askedIn, requestInWords } from '../call-in-words.js';
 import { shiftInWords } from '../changes-in-words.js';
 import { contrast } from '../contrast.js';
@@ -51,10 +52,7 @@ export function effectsInWords(
   const news = new Set(messages.filter(isNews).map(({ name }) => name));
   const sends = sendsInWords(messages.filter(({ name }) => news.has(name)));
   const marks = milestonesOf(step, history);
-  const endings = [
-    ...repliesInWords(replies, step, facts, history),
-    ...history.caused(id, 'halt').map(({ why }) => `halts: ${why}`),
-  ];
+  const endings = [...repliesInWords(replies, step, facts, history), ...history.caused(id, 'halt').map(describeAtNode)];
   const hasOutput = marks.length + outgoing.length + endings.length > 0;
   const writes = writesInWords(step, shownPaths(step, facts, history, hasOutput), history, marks.join());
   const [first, ...others] = facts[0]!.paths === undefined ? [...sends, ...writes] : [writes[0], ...sends, ...writes];

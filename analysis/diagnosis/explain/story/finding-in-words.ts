@@ -1,17 +1,17 @@
 import { formatSeconds } from '../../../../base/format-time.js';
 import { isAuthentic } from '../../../../engine/content/signatures.js';
-import { identityOf, isTwin } from '../../../../engine/layout/twin-names.js';
 import { hasFields } from '../../../../engine/content/plain.js';
 import { type Plain, type TraceEvent } from '../../../../engine/index.js';
 import { roughly } from '../../../../harness/wording/warning-text.js';
+import { describeAtNode, lossInWords } from '../../event-in-words.js';
 import { resultInWords, timeoutInWords } from '../call-in-words.js';
 import type { MissedMessage } from '../data-flow/dependencies.js';
 import type { Fact } from '../data-flow/fact.js';
 import { fingerprint } from '../data-flow/watched-call.js';
 import type { RecordedStep } from '../data-flow/recorded-steps.js';
 import type { StepHistory } from '../data-flow/step-history.js';
-import { contentInWords, linkOf, lossInWords, type ChainLink } from '../narrator.js';
-import { inWords, isTimestamp } from '../words.js';
+import { contentInWords, linkOf, type ChainLink } from '../narrator.js';
+import { isTimestamp } from '../words.js';
 import { abridge, RANK, type Abridgement } from './abridge.js';
 import { effectsInWords } from './effects-in-words.js';
 import type { LeafRanker } from './leaf-ranker.js';
@@ -116,16 +116,8 @@ function messageInWords(name: string, body: Plain, limits: Abridgement): string 
   return fields === '' ? name : `${name} (${fields})`;
 }
 
-function triggerInWords({ event, node }: RecordedStep, history: StepHistory): string {
-  const { kind, name, why, body, peer, id } = event;
-  const call = history.calls.endedAt(id);
+function triggerInWords({ event }: RecordedStep, history: StepHistory): string {
+  const call = history.calls.endedAt(event.id);
   if (call !== undefined) return timeoutInWords(call);
-  if (kind === 'timer') {
-    const isSilent = history.silentTimers.has(id);
-    return `${inWords(`timer ${name} fires`, body)}${isSilent ? ' and is not set again' : ''}`;
-  }
-  if (kind === 'connection') return `connection to ${peer} ${name === 'open' ? 'opens' : 'is reset'}`;
-  if (kind === 'sync') return name === 'onDisk.synced' ? 'disk sync completes' : 'disk sync fails';
-  if (isTwin(node.id)) return `starts as a twin of ${identityOf(node.id)}`;
-  return why === 'first' ? 'starts' : 'restarts';
+  return describeAtNode(event) + (history.silentTimers.has(event.id) ? ' and is not set again' : '');
 }

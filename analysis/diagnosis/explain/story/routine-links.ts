@@ -1,7 +1,8 @@
 import { counted } from '../../../../checkers/values.js';
 import type { RecordedStep } from '../data-flow/recorded-steps.js';
 import type { StepHistory } from '../data-flow/step-history.js';
-import { linkOf, markInWords, type ChainLink } from '../narrator.js';
+import { markInWords } from '../../event-in-words.js';
+import { linkOf, type ChainLink } from '../narrator.js';
 
 /**
  * Finds the uneventful exchanges, such as an election: a node's timer records a mark, messages follow, and the node

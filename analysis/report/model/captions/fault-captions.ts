@@ -7,7 +7,7 @@ import type { CaptionDraft } from './caption.js';
 import { activeAt, type FaultBand } from '../faults.js';
 import { doomedMessagesText, lostCopiesText } from './loss-captions.js';
 import type { RunModel } from '../run-model.js';
-import { describeEvent } from '../sentences.js';
+import { describeEvent } from '../../../diagnosis/event-in-words.js';
 import { DOWN_AT_START } from '../../../../engine/protocol/given-state.js';
 import { isStepOfScript } from '../original-run.js';
 

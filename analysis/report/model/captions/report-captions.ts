@@ -6,7 +6,7 @@ import { withoutGuesses, type Suspect } from '../../../diagnosis/explain/suspect
 import { messageText } from '../message-label.js';
 import { narrationOf } from '../protocol-views.js';
 import type { RunModel } from '../run-model.js';
-import { describeEvent } from '../sentences.js';
+import { describeEvent } from '../../../diagnosis/event-in-words.js';
 import { effectsOf } from '../step-effects.js';
 import { captionAt, type Caption, type CaptionSequence } from './captions.js';
 import { stepCaption } from './step-captions.js';

@@ -11,7 +11,8 @@ import type { OperationSpan } from '../operations.js';
 import { attempt, narrationOf, perRun } from '../protocol-views.js';
 import { redirectReason, redirectTarget } from './redirects.js';
 import type { RunModel } from '../run-model.js';
-import { describeEvent, isCallTimeout, spacedName } from '../sentences.js';
+import { describeEvent, isCallTimeout } from '../../../diagnosis/event-in-words.js';
+import { spacedName } from '../sentences.js';
 
 const MARK_VALUES_MAX = 48;
 /** PostgreSQL records this mark so that faults can aim at a commit. It means nothing to an audience. */

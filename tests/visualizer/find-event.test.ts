@@ -9,9 +9,12 @@ import { clockText } from '../../visualizer/canvas/clock-text.js';
 import { findEvent } from '../../visualizer/events/find-event.js';
 import { LiveEngine } from '../../visualizer/live/live-engine.js';
 
+function reproOf(scenario: string): object {
+  return { format: 'splitbrain-repro', version: 1, scenario, seed: '1' };
+}
+
 function modelOf(scenario: string): RunModel {
-  const repro = { format: 'splitbrain-repro', version: 1, scenario, seed: '1' };
-  return buildRunModel(new LiveEngine().open(JSON.stringify(repro)));
+  return buildRunModel(new LiveEngine().open(JSON.stringify(reproOf(scenario))));
 }
 
 /** Lists what the panels print, each with the position of its event. */
@@ -59,6 +62,18 @@ describe('the search', () => {
   it('keeps the direction of a message', () => {
     const { from, to } = raft.messages.legs.find(({ type }) => type === 'RequestVote')!;
     expect(found(`${from} → ${to} RequestVote`)).toBe(`${from} sends RequestVote to ${to}`);
+  });
+
+  it.each(['type "RequestVote"', 'lastLogIndex 0 type "RequestVote"'])('finds the detail %s of a message', (text) => {
+    expect(found(text)).toMatch(/^n\d sends RequestVote/);
+  });
+
+  it('finds a message by its name among the pending events', () => {
+    const { from, to, sentAt } = raft.messages.legs.findLast(({ type }) => type === 'AppendEntries')!;
+    const engine = new LiveEngine();
+    const pending = engine.pending(JSON.stringify(reproOf('raft/intro')), { event: raft.events[sentAt]!.id });
+    const { what } = pending.findLast((one) => one.what.startsWith(`${from}>${to} AppendEntries`))!;
+    expect(findEvent(raft, what, -1, 1)).toBe(sentAt);
   });
 
   it.each(['request:fly', 'write x=77', 'n1 → n9', '99.999s', 'term>99'])('does not find %s', (text) => {

@@ -193,6 +193,23 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     expect(digests.size).toBe(4);
   });
 
+  it('offers no action on a duplicate that would affect its first copy', async () => {
+    const { page } = await reset();
+    await page.keyboard.press('Home');
+    await page.getByRole('searchbox').fill('RequestVote kind:send');
+    await page.getByRole('button', { name: 'next', exact: true }).click();
+    await page.keyboard.press('e');
+    const rows = page.locator('.pending-events li');
+    await rows.getByRole('button', { name: 'duplicate' }).first().click();
+    await changed(page, 2);
+    const duplicate = rows.filter({ has: page.getByTitle('once the first copy has arrived') });
+    await duplicate.waitFor();
+    const copies = rows.filter({ hasText: (await duplicate.locator('.grow').textContent())! });
+    await copies.first().getByRole('button', { name: 'drop' }).waitFor();
+    expect(await copies.count()).toBe(2);
+    expect(await duplicate.getByRole('button').count()).toBe(0);
+  });
+
   it('delays a message when its arrowhead is dragged to a later time', async () => {
     const { result } = openRun(scenario, { seed: '2', trace: 'events' }).finish();
     const { time, node } = [...result.trace!.events(['deliver'])].find(({ name }) => name === 'RequestVote')!;

@@ -9,9 +9,10 @@ import { stateBefore, variableChanges } from '../../analysis/report/model/variab
 import { formatSeconds } from '../../base/format-time.js';
 import { getOrInsert } from '../../base/maps.js';
 import { formatPlain } from '../../engine/content/format-plain.js';
-import { formatDuration, formatPath, parseDuration } from '../../engine/index.js';
+import { formatDuration, formatPath, parseDuration, type Plain } from '../../engine/index.js';
 import { valueAt } from '../../engine/trace/changes.js';
 import { clockText } from '../canvas/clock-text.js';
+import { childrenOf, lineOf } from '../state/plain-tree.js';
 
 type EventTest = (at: number) => boolean;
 
@@ -57,7 +58,7 @@ function textTest(model: RunModel, text: string): EventTest {
     const event = events[at]!;
     const content = event.body ?? events[messages.sends.get(event.msg ?? -1) ?? -1]?.body;
     if (query?.(event, content, variableChanges(model, at)) === true) return true;
-    return labelsOf(model, at).some((label) => phrase.test(singleSpaced(label)));
+    return [...labelsOf(model, at), ...contentLabels(content)].some((label) => phrase.test(singleSpaced(label)));
   };
 }
 
@@ -75,7 +76,22 @@ function labelsOf(model: RunModel, at: number): string[] {
 function messageLabels(model: RunModel, leg: MessageLeg): string[] {
   const { type, from, to } = leg;
   const { name, values } = messageLabel(model, leg);
-  return [`${type} ${from} → ${to}`, `${from} → ${to} ${type}`, `${name} ${values}`, messageText(model, leg)];
+  const routes = [`${type} ${from} → ${to}`, `${from} → ${to} ${type}`, pendingNames(model).get(leg.msg) ?? ''];
+  return [...routes, `${name} ${values}`, messageText(model, leg)];
+}
+
+/** The names of messages among the pending events, such as `n1>n2 Vote#3`, by their numbers. */
+const pendingNames = perRun(({ messages }) => {
+  const links = Map.groupBy(
+    messages.legs.filter(({ duplicate }) => !duplicate),
+    ({ from, to, type }) => `${from}>${to} ${type}`,
+  );
+  return new Map([...links].flatMap(([link, legs]) => legs.map(({ msg }, i) => [msg, `${link}#${i + 1}`] as const)));
+});
+
+/** The lines of an event's details, such as `ref "c1#1.1"`. */
+function contentLabels(content: Plain): string[] {
+  return (childrenOf(content) ?? []).map(({ name, value }) => `${name} ${lineOf(value)}`);
 }
 
 /** The lines of the state panel, such as `votedFor null → "n2"`. */
@@ -91,13 +107,14 @@ function changeLabels(model: RunModel, at: number): string[] {
 }
 
 /** The lines of the story, the client history and the key steps, by the position of their event. */
-const listedTexts = perRun(({ story, operations, record, positionOf }) => {
+const listedTexts = perRun(({ story, operations, marked, record, positionOf }) => {
   const texts = new Map<number, string[]>();
   const add = (at: number | undefined, text: string): void => void getOrInsert(texts, at ?? -1, () => []).push(text);
   for (const { at, text } of story) add(at, text);
   for (const operation of operations) {
-    add(operation.beginsAt, describeOperation(operation));
-    add(operation.endsAt, describeOperation(operation));
+    const text = `${marked.has(operation.invoke) ? '✗ ' : ''}${describeOperation(operation)}`;
+    add(operation.beginsAt, text);
+    add(operation.endsAt, text);
   }
   for (const { event, says } of record.explanation?.keySteps ?? []) add(positionOf(event), says);
   return texts;

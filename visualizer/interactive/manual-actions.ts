@@ -91,7 +91,16 @@ export function senderOf({ messages, events }: RunModel, leg: MessageLeg): Trace
   return events[messages.sends.get(leg.msg) ?? leg.sentAt]!;
 }
 
+/** Says why a message has no actions. */
+export const FOLLOWS_COPY = 'a duplicate, which you can change once the first copy has arrived';
+
+/** True while an earlier copy of a duplicated message is in flight. An action would then affect that copy instead. */
+export function followsCopy({ messages }: RunModel, leg: MessageLeg, at: number): boolean {
+  return messages.legs.some(({ msg, sentAt, endedAt }) => msg === leg.msg && sentAt < leg.sentAt && endedAt > at);
+}
+
 export function messageActions({ model, player }: ViewContext, leg: MessageLeg): readonly ManualAction[] {
+  if (followsCopy(model, leg, player.cursor.value)) return [];
   const sentBy = senderOf(model, leg).id;
   const due = Math.max(model.timeOf(leg.endedAt), player.now.value);
   return [

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import type { PendingLook } from '../../engine/index.js';
-import { DELAY, intervene, type ManualAction, placeNow } from './manual-actions.js';
+import { DELAY, FOLLOWS_COPY, intervene, type ManualAction, placeNow } from './manual-actions.js';
 import { usePossible } from './use-possible.js';
 import { clockText } from '../canvas/clock-text.js';
 import { useRun } from '../view/view-context.js';
@@ -45,11 +45,23 @@ export function PendingEvents(): JSX.Element {
             {one.kind === 'message' ? one.what : `${one.at ?? ''} ${one.what}`}
             {one.obstacle === null ? '' : ` — ${one.obstacle}`}
           </span>
-          <PendingActions event={one} />
+          {isLaterCopy(one, all) ? (
+            <span class="quiet" title={FOLLOWS_COPY}>
+              later copy
+            </span>
+          ) : (
+            <PendingActions event={one} />
+          )}
         </li>
       ))}
       {all.length > SHOWN_MAX ? <li class="quiet">and {all.length - SHOWN_MAX} more</li> : null}
     </ol>
+  );
+}
+
+function isLaterCopy(event: PendingLook, all: readonly PendingLook[]): boolean {
+  return (
+    event.kind === 'message' && all.find(({ kind, cause }) => kind === 'message' && cause === event.cause) !== event
   );
 }
 

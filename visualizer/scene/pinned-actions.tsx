@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { useRun } from '../view/view-context.js';
 import { useSize } from '../canvas/use-canvas.js';
-import { messageActions, pinnedLeg } from '../interactive/manual-actions.js';
+import { FOLLOWS_COPY, messageActions, pinnedLeg } from '../interactive/manual-actions.js';
 import { ActionButtons, Lie, SplitForm } from '../interactive/manual-controls.js';
 import { ActionCard } from './action-card.js';
 import { NodeActions } from './node-actions.js';
@@ -30,10 +30,11 @@ export function PinnedActions({ layout }: { readonly layout: SceneLayout }): JSX
   const route = leg === null ? null : routeBetween(layout, leg.from, leg.to);
   if (leg !== null && route !== null) {
     const point = route.at(fractionOf(flightOf(view.model, leg, view.player.now.value), route));
+    const actions = messageActions(view, leg);
     return (
       <Card key="message" layout={layout} beside={point}>
         <ActionCard title={`${leg.type} ${leg.from} → ${leg.to}`}>
-          <ActionButtons actions={messageActions(view, leg)} />
+          {actions.length === 0 ? <p class="quiet">This is {FOLLOWS_COPY}.</p> : <ActionButtons actions={actions} />}
           <Lie key={leg.msg} leg={leg} />
         </ActionCard>
       </Card>

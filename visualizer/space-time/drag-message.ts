@@ -1,7 +1,7 @@
 import type { Signal } from '@preact/signals';
 import type { MessageLeg } from '../../analysis/report/model/messages.js';
 import { strokeSegments } from '../canvas/pen.js';
-import { senderOf } from '../interactive/manual-actions.js';
+import { followsCopy, senderOf } from '../interactive/manual-actions.js';
 import { type Drawing, type Geometry, legSegment } from '../canvas/space-time-geometry.js';
 import type { Hit } from './space-time-overlay.js';
 import type { ViewContext } from '../view/view-context.js';
@@ -32,6 +32,7 @@ export function dragMessage(
   const segment = leg === undefined ? undefined : legSegment(geometry, axis, leg);
   if (live === null || leg === undefined || segment === undefined) return null;
   if (leg.outcome !== 'delivered' || Math.hypot(segment.x1 - x, segment.y1 - y) > REACH) return null;
+  if (followsCopy(model, leg, leg.sentAt)) return null;
   const begun = model.events[leg.sentAt]!;
   return (to, isOver) => {
     dragged.value = isOver ? null : { leg, x: Math.max(segment.x0, to) };

@@ -39,19 +39,24 @@ export function childrenOf(value: Plain): readonly Child[] | null {
   return Object.entries(value).map(([key, item]) => ({ name: key, part: key, value: item }));
 }
 
+/** Returns the text that stands beside a value's name. */
+export function lineOf(value: Plain): string {
+  return typeof value === 'string' ? JSON.stringify(value) : formatPlain(value, INLINE_MAX + 2);
+}
+
 /** Renders plain data as a collapsible tree, with small values inline. */
 export function PlainTree(props: PlainTreeProps): JSX.Element {
   const { value, name, open } = props;
   const [chosen, setChosen] = useState<boolean | null>(null);
   const children = childrenOf(value);
-  const line = formatPlain(value, INLINE_MAX + 2);
+  const line = lineOf(value);
   const inline = children === null || children.length === 0 || (line.length <= INLINE_MAX && open !== true);
   if (inline) {
     return (
       <div class="leaf">
         <span class="key">{name}</span>
         <span class={`value ${kindOf(value)}`} title={bytesTitle(value)}>
-          {typeof value === 'string' ? JSON.stringify(value) : line}
+          {line}
         </span>
       </div>
     );

@@ -45,7 +45,9 @@ function parseWord(word: string): EventPredicate {
  * locate events.
  */
 const SYNONYMS: Readonly<Partial<Record<TraceEvent['kind'], string>>> = {
+  crash: 'crashes:',
   halt: 'stops itself',
+  sync: 'has synced',
   resume: 'runs again',
   duplicate: 'copies',
   corrupt: 'damages',
@@ -57,7 +59,9 @@ const SYNONYMS: Readonly<Partial<Record<TraceEvent['kind'], string>>> = {
 };
 
 function synonymsOf(event: TraceEvent): string {
-  const { kind, name, place } = event;
+  const { kind, name, place, why } = event;
+  if (kind === 'start') return why === 'twin' ? 'as a copy' : why === 'upgrade' ? 'starts: upgrade' : '';
+  if (kind === 'connection') return name === 'open' ? 'its' : 'loses its';
   if (kind === 'drop') return place === 'sending' ? 'lost at sending' : 'lost at delivery';
   if (kind === 'fault') return name === 'end' ? 'over:' : name === 'skipped' ? 'not done:' : sidesWithoutClients(event);
   return SYNONYMS[kind] ?? '';

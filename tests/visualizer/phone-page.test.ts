@@ -49,12 +49,16 @@ describe.skipIf(browserMissing || isFirefox)('on a phone', () => {
 
   it('the CAP lesson shows the feedback, the names of the stores and the step together', async () => {
     await follow(page, '#lesson=cap');
+    // The lesson scrolls to its question, and a tap before that could miss the answer.
+    await expect.poll(() => isInSight(page.getByLabel('Only from the quorum store'))).toBe(true);
     await page.getByLabel('Only from Raft').tap();
     const parts = ['.question [role=status]', '.store h3 >> nth=0', '.lesson .panel-head .quiet'];
     const hidden = async (): Promise<string[]> => {
       const inSight = await Promise.all(parts.map((part) => isInSight(page.locator(part))));
       return parts.filter((_, index) => !inSight[index]);
     };
+    await expect.poll(hidden).toEqual([]);
+    await page.locator('.lesson .scroll-y').evaluate((text) => (text.style.maxHeight = `${text.clientHeight - 30}px`));
     await expect.poll(hidden).toEqual([]);
   });
 

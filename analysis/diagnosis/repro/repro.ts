@@ -128,7 +128,7 @@ function withoutComments(json: string): string {
 
 /** Returns the problem of JSON that ends inside its outermost object. The YAML parser would report it in YAML's terms. */
 function truncationOf(json: string): [{ line: number; column: number; message: string }] | undefined {
-  const outsideStrings = json.replaceAll(/"(?:[^"\\\n]|\\.)*(?:"|$)/gm, '');
+  const outsideStrings = json.replaceAll(/\\./g, '').replaceAll(/"[^"\n]*"?/g, '');
   if (outsideStrings.split('{').length <= outsideStrings.split('}').length) return undefined;
   const lines = json.trimEnd().split('\n');
   const message = 'the JSON ends without its closing }; the file may be truncated';

@@ -15,7 +15,7 @@ import { inWords } from './explain/words.js';
 /** An event that need not have a place in a trace, such as a step of the explorer. */
 type EventOutline = Omit<TraceEvent, 'id' | 'time' | 'cause'>;
 
-/** What happens in an event, such as `restarts` or `timer election fires`. */
+/** The description of an event without its node, such as `restarts` or `timer election fires`. */
 interface Happening {
   readonly text: string;
   /** The characters between the node and `text` in a sentence, or null if `text` is a sentence already. */

@@ -3,6 +3,7 @@ import { startsTwins } from '../../engine/layout/twin-names.js';
 import { openRun, traceFooter, traceHeader, withSettings, type LiveRun, type Scenario } from '../../harness/index.js';
 import { scenarioNamed } from '../../scenarios/index.js';
 import { readRepro } from '../../analysis/diagnosis/index.js';
+import { WITH_STATES } from '../../analysis/diagnosis/explain/narrator.js';
 import { optionsOf, scenarioOf } from '../../analysis/diagnosis/repro/run-repro.js';
 import { applyActions } from '../../analysis/report/model/engine-actions.js';
 import type { PageAction } from '../../analysis/report/model/page-action.js';
@@ -60,7 +61,7 @@ export class StepRun {
     // As on the page, a check without input leaves the verdict undecided.
     const { requireChecks: _, ...options } = optionsOf(repro);
     const twins = startsTwins([], [], actions) && { twins: true };
-    return openRun(scenario, { ...options, ...twins, trace: 'states', executionMode: 'recorded' });
+    return openRun(scenario, { ...options, ...twins, ...WITH_STATES });
   }
 }
 

@@ -69,7 +69,7 @@ describe('the order of answers in the built-in lessons', () => {
   it.each(files)('does not put nearly all right answers of %s first', (file) => {
     const { steps } = readLesson(readFileSync(new URL(file, FOLDER), 'utf8'), file);
     const isFirst = steps.flatMap(({ question }) => question?.answers[0]!.isRight ?? []);
-    // Three in a row happen by chance.
+    // A random order can put three right answers first.
     expect(isFirst.filter(Boolean).length).toBeLessThanOrEqual(Math.max(3, isFirst.length / 2));
   });
 

@@ -96,6 +96,7 @@ export const FOLLOWS_COPY = 'a duplicate, which you can change once the first co
 
 /** True while an earlier copy of a duplicated message is in flight. An action would then affect that copy instead. */
 export function followsCopy({ messages }: RunModel, leg: MessageLeg, at: number): boolean {
+  if (!leg.duplicate) return false;
   return messages.legs.some(({ msg, sentAt, endedAt }) => msg === leg.msg && sentAt < leg.sentAt && endedAt > at);
 }
 

@@ -1,4 +1,5 @@
 import type { Repro } from '../../analysis/diagnosis/index.js';
+import { WITH_STATES } from '../../analysis/diagnosis/explain/narrator.js';
 import { optionsOf } from '../../analysis/diagnosis/repro/run-repro.js';
 import type { PageAction } from '../../analysis/report/model/page-action.js';
 import type { Intervention, PendingLook, RunPosition } from '../../engine/index.js';
@@ -12,7 +13,6 @@ import { applyActions, endScript, isPossible } from '../../analysis/report/model
 import type { KnownScenarios, LoadedRun } from './known-scenarios.js';
 import { keepQueuedRequests } from './queued-requests.js';
 import { roomForAction, type BranchPosition } from '../../analysis/report/model/room-for-action.js';
-import { WITH_STATES } from './run-records.js';
 
 type Simulation = LiveRun['simulation'];
 

@@ -1,6 +1,7 @@
 // The visualizer shows only runs that `runRepro` and `runTrace` have made, as `splitbrain replay` does.
 
 import type { Repro } from '../../analysis/diagnosis/index.js';
+import { WITH_STATES } from '../../analysis/diagnosis/explain/narrator.js';
 import { runRepro } from '../../analysis/diagnosis/repro/run-repro.js';
 import { runTrace, savedRunOfTrace, type SavedRun } from '../../analysis/diagnosis/repro/run-trace.js';
 import { differenceFromRepro, TRACE_DIFFERS } from '../../analysis/diagnosis/repro/saved-run-difference.js';
@@ -27,8 +28,6 @@ import { reproduceLine } from './reproduce-line.js';
 export type LiveRecord = PageRecord & { readonly repro: string };
 
 type ReproToRun = Pick<LoadedRun, 'known' | 'repro'>;
-
-export const WITH_STATES = { trace: 'states', executionMode: 'recorded' } as const;
 
 /** Runs a repro. If it records no failure, a check without input makes it undecided, as in `splitbrain run`. */
 export function shownRun(known: Scenario, repro: Repro, options: Partial<RunOptions> = WITH_STATES): ScenarioRun {

@@ -33,18 +33,22 @@ describe.skipIf(browserMissing || isFirefox)('on a phone', () => {
     expect((await page.locator('.face').allTextContents()).toSorted()).toEqual(['n1x=2', 'n2x=2', 'n3x=1']);
   });
 
-  it('a vertical line splits the network', async () => {
+  it('a quick vertical line splits the network, and the next tap heals it', async () => {
     const { x, y, width, height } = (await page.locator('.scene > svg').boundingBox())!;
     const session = await page.context().newCDPSession(page);
-    const touch = (type: 'touchStart' | 'touchMove', fraction: number): Promise<unknown> =>
+    // The timestamps make the swipe equally fast on any machine.
+    const startSeconds = Date.now() / 1000 - 0.1;
+    const touch = (type: 'touchStart' | 'touchMove' | 'touchEnd', fraction: number): Promise<unknown> =>
       session.send('Input.dispatchTouchEvent', {
         type,
-        touchPoints: [{ x: x + 0.8 * width, y: y + fraction * height }],
+        timestamp: startSeconds + 0.08 * fraction,
+        touchPoints: type === 'touchEnd' ? [] : [{ x: x + 0.8 * width, y: y + fraction * height }],
       });
     await touch('touchStart', 0.05);
     for (const fraction of [0.2, 0.4, 0.6, 0.8]) await touch('touchMove', fraction);
-    await session.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
-    await page.getByRole('button', { name: 'heal network' }).waitFor();
+    await touch('touchEnd', 0.9);
+    await tap('heal network');
+    await page.getByRole('button', { name: 'heal network' }).waitFor({ state: 'hidden' });
   });
 
   it('the CAP lesson shows the feedback, the names of the stores and the step together', async () => {

@@ -47,6 +47,10 @@ export function PartitionLine({ layout }: { readonly layout: SceneLayout }): JSX
             if (drawn !== null) drawn.to = pointOf(event);
           });
         }}
+        onTouchMove={(event) => {
+          // After a quick swipe, Chromium would begin an invisible fling, and ignore the next tap as the one that ends it.
+          if (event.touches.length === 1 && line.value !== null && !mayScroll(line.value)) event.preventDefault();
+        }}
         onPointerUp={applyPartition}
         onPointerCancel={() => (line.value = null)}
       />
@@ -55,6 +59,11 @@ export function PartitionLine({ layout }: { readonly layout: SceneLayout }): JSX
       )}
     </g>
   );
+}
+
+/** In a frame, a vertical swipe scrolls the page around it. */
+function mayScroll({ from, to }: Line): boolean {
+  return 'embed' in document.documentElement.dataset && Math.abs(to.y - from.y) >= Math.abs(to.x - from.x);
 }
 
 /** Returns the pointer position in SVG coordinates. */

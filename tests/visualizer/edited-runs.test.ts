@@ -133,8 +133,20 @@ describe('a run without its expected violation', () => {
     expect(stdout).toContain(reason);
   });
 
-  it('passes on a branch, which says that the violation is missing', () => {
+  const replayed = ({ repro }: PageRecord) => {
+    const saved = { ...JSON.parse(repro!), file: place.write('calm.yaml', yaml) };
+    return place.run(['replay', place.write('calm.json', JSON.stringify(saved))]);
+  };
+
+  it('fails again when its repro is replayed', async () => {
+    const { status, stdout } = await replayed(record);
+    expect(stdout).toContain(shownOutcome(record).reason);
+    expect(status).toBe(1);
+  });
+
+  it('passes on a branch, which says that the violation is missing', async () => {
     const branch = engine.change(record.repro!, { time: 400_000 }, [{ do: 'crash', target: 'n1' }]).record;
+    expect((await replayed(branch)).status).toBe(0);
     expect(shownOutcome(branch)).toEqual({
       verdict: 'ok',
       reason: 'this changed run lacks the expected violation',

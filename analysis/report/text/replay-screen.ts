@@ -36,8 +36,10 @@ function traceHeadline({ difference }: ReplayReport, { verdict }: Outcome): Repl
 }
 
 function reproHeadline(report: ReplayReport, { verdict, gap }: Outcome): ReplayHeadline {
-  const { failure, difference, digest, recorded } = report;
+  const { failure, difference, digest, recorded, run } = report;
   if (verdict === 'violation') {
+    if (run.verdict === 'ok' && !run.expected && difference === null)
+      return { says: `expected ${run.expects}, but it did not occur` };
     const says = failure === 'there' ? 'the failure still occurs' : 'a different failure occurs';
     return { says: difference === null ? says : `${says}: ${legible(difference)}` };
   }

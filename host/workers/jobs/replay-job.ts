@@ -245,7 +245,7 @@ async function replayRepro(
   const runDirect =
     options.executionMode === 'direct' ? undefined : () => runRepro(known, repro, { host, ...PURPOSE.verdict });
   const { run, notes } = reconciled(replayed, [outputs.previewViolation], runDirect);
-  const failure = failureIn(run, repro.property);
+  const failure = lacksExpectedViolation(run, repro) ? 'there' : failureIn(run, repro.property);
   const shown = repro.property === undefined || failure === 'there';
   const changes = run.result.digest === repro.digest ? [] : environmentNote(repro.recordedWith, run);
   // Another verdict, or a --set, already shows that the run has changed.
@@ -309,6 +309,13 @@ function failureIn(run: ScenarioRun, property: string | undefined): ReplayFacts[
   if (run.violations.some((violation) => violation.property === property)) return 'there';
   if (run.verdict === 'ok' || run.expected) return 'gone';
   return property === undefined ? 'there' : 'another';
+}
+
+/** Returns true if the repro is a plain run of its scenario, which `run` fails because a violation does not occur. */
+function lacksExpectedViolation(run: ScenarioRun, repro: Repro): boolean {
+  const isVariation = (repro.property ?? repro.plan) !== undefined || Object.keys(run.added).length > 0;
+  const isOutdated = isEarlier(repro) && repro.digest !== run.result.digest;
+  return run.verdict === 'ok' && !run.expected && !isVariation && !isOutdated;
 }
 
 function excuseNotes({ excuses = [] }: ScenarioRun): string[] {

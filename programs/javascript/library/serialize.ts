@@ -2,6 +2,8 @@ import { copyBytes, isBytes } from '../../../engine/content/bytes.js';
 import { put } from '../../../engine/content/content-copier.js';
 import type { Plain } from '../../../engine/protocol/shape.js';
 
+const { hasOwnProperty } = Object.prototype;
+
 const DEPTH_MAX = 64;
 /** The path of a cycle repeats itself, so only its start is shown. */
 const PATH_MAX = 6;
@@ -80,7 +82,9 @@ function copyInstance(value: object, depth: number, onFields?: FieldsListener): 
 
 function copyFields(value: object, depth: number, onFields?: FieldsListener): Record<string, Plain> {
   const fields: Record<string, Plain> = {};
-  for (const key of Object.keys(value)) {
+  // V8 reads the fields of this form of loop without looking up their keys.
+  for (const key in value) {
+    if (!hasOwnProperty.call(value, key)) continue;
     const field = (value as Record<string, unknown>)[key];
     if (typeof field === 'string' || Number.isFinite(field)) put(fields, key, field as Plain);
     else if (field !== undefined && typeof field !== 'function')

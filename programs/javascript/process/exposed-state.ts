@@ -35,7 +35,7 @@ export function expose(shown: State, root: SimulatedProcess, inference: LeaderIn
   for (const process of family) {
     if (!isExposing(process)) continue;
     if (process !== root && root.end !== null) return;
-    process.step(() => {
+    process.resumeStep(() => {
       for (const state of process.local(exposers)) Object.assign(merged, state());
       if (process === last) update(process, shown, merged);
     });

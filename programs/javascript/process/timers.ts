@@ -29,13 +29,19 @@ const CLOCK_TICK = 0.05;
 /** The timers that a program's own code has started during a survey. */
 const surveyedTimers = new WeakSet<Timeout>();
 
+/** The key of a timer's latest position among the changes of a step. */
+const CHANGE_INDEX = Symbol('changeIndex');
+
 /** The timers of one process. Changes reach the engine at the end of a step, so most short-lived timers never do. */
 export class Timers {
   lastId = 0;
   /** The timers that the engine knows, by key. */
   private readonly armed = new Map<string, Timeout>();
-  /** The timers that were started, refreshed or cleared during this step, in the order of their last change. */
-  private changed = new Set<Timeout>();
+  /**
+   * The timers that were started, refreshed or cleared during this step, in the order of their last change. A timer
+   * that changes again leaves a hole. A set would cost 2 % of a run.
+   */
+  private changed: (Timeout | undefined)[] = [];
 
   /** The time from which new timers count at the earliest, so that a later timer never overtakes an equal one. */
   private tickedUntil: Micros = -Infinity;
@@ -53,8 +59,8 @@ export class Timers {
   }
 
   change(timer: Timeout): void {
-    this.changed.delete(timer);
-    this.changed.add(timer);
+    if (this.hasChanged(timer)) this.changed[timer[CHANGE_INDEX]] = undefined;
+    timer[CHANGE_INDEX] = this.changed.push(timer) - 1;
   }
 
   find(id: number): Timeout | undefined {
@@ -64,7 +70,7 @@ export class Timers {
   /** True if a timer that has neither fired nor been cleared passes the test. */
   some(test: (timer: Timeout) => boolean): boolean {
     for (const timers of [this.changed, this.armed.values()])
-      for (const timer of timers) if (!timer._destroyed && test(timer)) return true;
+      for (const timer of timers) if (timer?._destroyed === false && test(timer)) return true;
     return false;
   }
 
@@ -105,17 +111,22 @@ export class Timers {
     for (const timer of this.armed.values()) this.disarm(timer);
   }
 
+  get hasChanges(): boolean {
+    return this.changed.length > 0;
+  }
+
   /** True if the timer was refreshed or cleared during this step. */
   hasChanged(timer: Timeout): boolean {
-    return this.changed.has(timer);
+    return this.changed[timer[CHANGE_INDEX]] === timer;
   }
 
   flush(): void {
     const { armed, changed, machine } = this;
-    if (changed.size === 0) return;
+    if (changed.length === 0) return;
     // Most steps change one timer, which cannot be close to another.
-    const started = changed.size === 1 ? undefined : new Set<Micros>();
+    const started = changed.length === 1 ? undefined : new Set<Micros>();
     for (const timer of changed) {
+      if (timer === undefined) continue;
       if (!timer._destroyed) {
         const delay = timer.delay + this.latenessOf(timer, started);
         armed.set(timer.key, timer);
@@ -127,8 +138,7 @@ export class Timers {
         this.disarm(timer);
       }
     }
-    // `clear` is a slow call, and this happens after most steps.
-    this.changed = new Set();
+    this.changed = [];
   }
 
   /**
@@ -176,6 +186,7 @@ export class Timeout extends Referenced {
   readonly key: string;
   /** The time on the host's monotonic clock for which the timer was last armed. */
   dueAt: Micros = 0;
+  [CHANGE_INDEX] = 0;
   /** The real timer of one of Node's own modules, if this timer has taken its place. */
   declare adopted?: { hasRef(): boolean };
   readonly #id: number;

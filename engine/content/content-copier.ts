@@ -107,8 +107,12 @@ const CLONERS: readonly ((value: object) => object)[] = [
 ];
 const SITES_MASK = 15;
 
+/** The site of the clients' requests, which have the same fields in every protocol, and share no function. */
+export const REQUEST_SITE = -1000;
+
 /** Returns a shallow copy of an object. */
 export function cloned(value: object, site: number): Fields {
+  if (site === REQUEST_SITE) return { ...value };
   return CLONERS[site & SITES_MASK]!(value) as Fields;
 }
 

@@ -5,7 +5,7 @@ import { Choices } from '../random/choices.js';
 import { mayDraftOnlyDurable } from '../layout/unshared-states.js';
 import { Clocks } from '../nodes/clock.js';
 import { setupEnd, type SimulationConfig } from '../config.js';
-import { ContentCopier } from '../content/content-copier.js';
+import { ContentCopier, REQUEST_SITE } from '../content/content-copier.js';
 import { Digest } from '../content/digest.js';
 import { CALL, PENDING, PendingEvents } from '../events/events.js';
 import type { Interner } from './interner.js';
@@ -228,10 +228,10 @@ export class Kernel {
    * @param kind an optimization hint: values with a similar structure should use the same string
    * @param what describes the value in the error that is thrown if it is not plain data
    */
-  copy(value: unknown, kind: string, what: () => string): Plain {
+  copy(value: unknown, kind: string | typeof REQUEST_SITE, what: () => string): Plain {
     try {
       // Pass a negative number, so that the walker uses it only as an optimization hint and not as a message type.
-      return this.walker.copy(value, ~kind.length);
+      return this.walker.copy(value, kind === REQUEST_SITE ? kind : ~kind.length);
     } catch (problem) {
       throw locateProblem(problem, value, what());
     }

@@ -59,7 +59,7 @@ type Notice =
 /** The number of served operations that show that service is normal again. */
 const NORMAL_SERVICE_MIN = 20;
 
-/** The page "Liveness" has the same table, with the same names. */
+/** The page "Strategies and milder plans" has the same table, with the same names. */
 export const DESIGN_ASSUMPTIONS: readonly DesignAssumption[] = [
   {
     name: 'Needed nodes return',

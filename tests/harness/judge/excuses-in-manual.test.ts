@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { DESIGN_ASSUMPTIONS } from '../../../harness/judge/excuses.js';
 
 it("the manual prints the judge's table of assumptions, in its order", () => {
-  const page = readFileSync(new URL('../../../docs/reference/liveness.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../docs/internals/search.md', import.meta.url), 'utf8');
   const [table] = page.slice(page.indexOf('| Assumption |')).split('\n\n');
   const rows = table.split('\n').slice(2);
   const cells = rows.map((row) => row.split('|').map((cell) => cell.trim()));

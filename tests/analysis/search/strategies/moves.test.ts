@@ -53,8 +53,8 @@ describe.each(Object.entries(MOVES))('the move %s', (name, move) => {
 });
 
 it('gives each strategy the seeds that the manual lists', () => {
-  const page = readFileSync(new URL('../../../../docs/reference/strategies.md', import.meta.url), 'utf8');
-  const rows = page.matchAll(/^\| \[?`([a-z]+)`[^|]*\|[^|]*\|((?: \d+ \|){5})$/gm);
+  const page = readFileSync(new URL('../../../../docs/internals/search.md', import.meta.url), 'utf8');
+  const rows = page.matchAll(/^\| `([a-z]+)` \|((?: \d+ \|){5})$/gm);
   const listed = Array.from(rows, ([, name, cells]) => [name, cells.match(/\d+/g).map(Number)]);
   const actual = Object.entries(SEEDS).map(([name, seeds]) => [name, Object.values(seeds)]);
   expect(Object.fromEntries(listed)).toEqual(Object.fromEntries(actual));

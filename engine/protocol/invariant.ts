@@ -104,7 +104,7 @@ export interface Invariant<P, Memory = unknown> {
    * @internal
    */
   overtime?(memory: Memory, world: World<P>): Micros;
-  /** True if `atEnd` is the whole check. Planners up to 6 then let runs reach their end too, as later ones do anyway. */
+  /** True if `atEnd` is the whole check. The runs that confirm a fix then also leave time for it after their faults. */
   readonly needsFullRun?: boolean;
   /** True if fuzzing may end runs after their recovery. That is faster, but only a few runs then call `atEnd`. */
   readonly allowsEarlyEnd?: boolean;

@@ -84,12 +84,12 @@ describe('the coverage of a paired difference', () => {
     expect(Math.min(...percentiles)).toBeGreaterThanOrEqual(92);
   });
 
-  it.each(CASES)('is about 95 %, as the manual says: $name', NIGHTLY, (example) => {
+  it.each(CASES)('is about 95 %, as the benchmarks say: $name', NIGHTLY, (example) => {
     const measured = SEEDS.map((seeds) => coverage(example, seeds));
     const means = measured.map(({ mean }) => mean);
     expect(Math.min(...means, ...measured.flatMap(({ percentiles }) => percentiles))).toBeGreaterThanOrEqual(90);
-    const manual = readFileSync(new URL('../../../docs/reference/studies.md', import.meta.url), 'utf8');
-    expect(manual.split('\n').filter((line) => line.startsWith(`| ${example.name} |`))).toEqual([
+    const published = readFileSync(new URL('../../../bench/README.md', import.meta.url), 'utf8');
+    expect(published.split('\n').filter((line) => line.startsWith(`| ${example.name} |`))).toEqual([
       `| ${example.name} | ${means.join(' | ')} |`,
     ]);
   });

@@ -31,7 +31,7 @@ it.each([
   { page: 'trace-inputs', table: 0, format: 'outages' },
   { page: 'trace-inputs', table: 1, format: 'latencies' },
   { page: 'link-logs', table: 0, format: 'links' },
-])('import reads the example in $page.md as $format', async ({ page, table, format }) => {
+])('import reads the example of the page $page as $format', async ({ page, table, format }) => {
   const tables = fencesIn(`docs/reference/${page}.md`).filter(({ info }) => info === 'csv');
   place.write('example.csv', tables[table]!.text);
   const { output, status } = await splitbrain('import example.csv', place);

@@ -24,12 +24,19 @@ describe('a cluster that declares no roles', () => {
     expect(leadersIn(ran)).toEqual(['n1', 'n2']);
     expect(ran.result.reportedNotChecked).toContainEqual({
       check: 'roles',
-      reason: expect.stringContaining('inferred'),
+      reason: expect.stringContaining('was taken for a leader'),
     });
   });
 
   test('has no leader if its nodes send alike', async () => {
     expect(leadersIn(await run({ faults, define: { env: { EQUAL: 'yes' } } }))).toEqual([]);
+  });
+
+  test('has no leader if its nodes send alike, and a partition lets only one reach both peers', async () => {
+    const bridge = { do: 'partition', shape: { bridge: 'n1' }, at: '2s', for: '3s' } as const;
+    const { result } = await run({ faults: [bridge], define: { env: { EQUAL: 'yes' } } });
+    expect(result.strikes).toEqual([1]);
+    expect(result.reportedNotChecked ?? []).not.toContainEqual(expect.objectContaining({ check: 'roles' }));
   });
 });
 

@@ -4,7 +4,7 @@ import type { SimulatedProcess } from './simulated-process.js';
 import { toPlain } from './to-plain.js';
 import { noteLostState, requireVisible } from './unseen-values.js';
 
-const INFERRED = 'the leader was inferred from the traffic, and may be wrong or late (declare logs.roles)';
+const INFERRED = 'the node that sent the most was taken for a leader (if the nodes elect one, declare logs.roles)';
 const PASSED_ON =
   'the only role in logs.roles was passed on, but its holder may have kept it (add the line that ends it)';
 const ELECTION_FIELDS = ['role', 'term', 'leader'];

@@ -151,7 +151,7 @@ function summaryOf(facts: Omit<ExploreReport, 'verdict' | 'summary'>): string {
   const property =
     counterexample?.kind === 'liveness' ? `the goal "${counterexample.property}"` : counterexample?.property;
   if (counterexample?.sample !== undefined)
-    return `A deep sample (seed ${counterexample.sample.seed}, strategy ${counterexample.sample.strategy}) violates ${property}. The exhaustive search had found nothing in ${states} of ${subject}.`;
+    return `A random run beyond the bounds (seed ${counterexample.sample.seed}) violates ${property}. The exhaustive search had found nothing in ${states} of ${subject}.`;
   if (counterexample?.unconfirmed !== undefined)
     return `The model of ${subject} violates ${property}, but the engine did not reproduce this: ${counterexample.unconfirmed}.`;
   if (counterexample !== undefined)

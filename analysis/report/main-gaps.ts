@@ -20,19 +20,20 @@ interface RankedEntry extends Gap {
 /** The entries that are not rules of `rankedGaps`, by their names. An entry that is missing here has the rank `idle`. */
 const RANKS = new Map<string, Omit<RankedEntry, keyof NotChecked>>([
   ['agreement between servers', { rank: 'urgent', remedy: 'check against a model to compare them' }],
-  ['overlapping faults (the walk)', { rank: 'major' }],
+  ['a long sequence of overlapping faults', { rank: 'major' }],
   ['permanent outages', { rank: 'major' }],
   ['other loads', { rank: 'major' }],
   ['longer outages', { rank: 'major' }],
   ['changes of membership', { rank: 'major' }],
   ['fault families', { rank: 'major', remedy: 'add them to "faults", or run more seeds' }],
   ['fault targets', { rank: 'major', remedy: 'run more seeds, or add nodes if "survivable" spares them all' }],
-  ['fault triggers', { rank: 'major', remedy: COMMAND_REMEDIES.moreSeeds }],
   ['handlers', { rank: 'middle', remedy: 'that may need another fault, option or operation' }],
-  ['the loads of dense', { rank: 'middle', remedy: 'fuzz it without those too' }],
+  ['bursts of requests', { rank: 'middle', remedy: 'fuzz it without those too' }],
   // Every HTTP server of Node has a long timer, and not every protocol with roles has a log.
   ['long outages', { rank: 'middle', includesRemedy: true }],
   ['stuck replicas', { rank: 'middle', includesRemedy: true }],
+  // Another entry already says that no such fault was injected.
+  ['fault triggers', { rank: 'minor' }],
   ['marks', { rank: 'minor' }],
   ['nodes with different options', { rank: 'minor' }],
   ['lasting partitions', { rank: 'minor' }],

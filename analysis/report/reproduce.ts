@@ -60,6 +60,13 @@ export function fileLines(
   return { reproduce, look: file === STANDARD_INPUT ? pageLine(reproduce) : `npx splitbrain open ${words}` };
 }
 
+/** Returns the command that exports a repro as a test, which is named after it so that it replaces no other test. */
+export function testCommand(file: string): string | undefined {
+  if (file === STANDARD_INPUT) return undefined;
+  const name = file.replace(/^.*[\\/]/, '').replace(/(-small)?\.\w+$/, '');
+  return `npx splitbrain export ${shellWord(file)} --to test --out ${shellWord(`${name}.test.ts`)}`;
+}
+
 /** `open` cannot read standard input, so the command that can writes the page. */
 function pageLine(reproduce: string): string {
   return `${reproduce} --html run.html`;

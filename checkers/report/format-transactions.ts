@@ -7,7 +7,7 @@ import { describeExhaustion } from './exhaustion.js';
 import { counted, shorten } from '../values.js';
 import type { Anomaly, CycleStep, ShownTransaction } from '../transactions/anomaly.js';
 import type { IsolationVerdict } from '../transactions/isolation-verdicts.js';
-import { isolationLevels, LEVELS, type AnomalyName } from '../transactions/levels.js';
+import { isolationLevels, LEVELS, type AnomalyName, type IsolationLevel } from '../transactions/levels.js';
 import { describePhenomena, PHENOMENA } from '../transactions/phenomena.js';
 import { MERGED_LISTS } from '../transactions/merged-lists.js';
 import { breaks, type TransactionsResult } from '../transactions/transactions.js';
@@ -49,11 +49,22 @@ export function formatTransactions(result: TransactionsResult, options: FormatOp
       lines.push(paint.dim(`  and ${count - shown} more ${name} ${count - shown === 1 ? 'anomaly' : 'anomalies'}`));
   }
   if (result.verdict === 'ok' && result.not.length === 0) return lines.join('\n');
-  lines.push(
-    paint.dim(`  strongest not ruled out: ${result.strongest.length === 0 ? 'none' : result.strongest.join(', ')}`),
-  );
+  lines.push(paint.dim(`  ${strongestText(result.strongest)}`), ...strongNameNotes(result.strongest, paint));
   if (result.not.length > 0) lines.push(paint.dim(`  ruled out: ${result.not.join(', ')} and all stronger levels`));
   return lines.join('\n');
+}
+
+/** Names the levels that no stronger one without a violation implies. */
+export function strongestText(strongest: readonly string[]): string {
+  if (strongest.length === 0) return 'every level is violated';
+  return `strongest ${strongest.length === 1 ? 'level' : 'levels'} with no violation found: ${strongest.join(', ')}`;
+}
+
+/** Explains the names that begin with "strong", which come from Elle and seem to contradict a weak level. */
+function strongNameNotes(strongest: readonly IsolationLevel[], paint: Painter): string[] {
+  return strongest
+    .filter((level) => level.startsWith('strong-'))
+    .map((level) => paint.dim(`  ${level} means ${isolationLevels[level]}`));
 }
 
 /** Says which definition of a list applies, if the verdict on `causal` depends on it. */
@@ -94,9 +105,9 @@ function openLevels({ levels, graph }: TransactionsResult, paint: Painter): stri
  */
 function lattice(result: TransactionsResult, paint: Painter, totals: string, columns: number): string[] {
   const { strongest, verdict, levels, counts } = result;
-  const left = strongest.length === 0 ? 'every level is violated' : `strongest not ruled out: ${strongest.join(', ')}`;
   const lines = [
-    `${mark(verdict, paint)} ${left}   ${totals}`,
+    `${mark(verdict, paint)} ${strongestText(strongest)}   ${totals}`,
+    ...strongNameNotes(strongest, paint),
     ...levels.map((one) => row(one, result, paint, columns)),
     ...openLevels(result, paint).slice(0, 1),
     ...phenomenaSeen(result, paint),

@@ -5,6 +5,7 @@ import type { AnomalyName } from '../transactions/levels.js';
 import type { TransactionsResult } from '../transactions/transactions.js';
 import { showValue } from '../values.js';
 import type { EvidenceArrow, EvidenceData, EvidenceFinding, Picture } from './evidence-data.js';
+import { strongestText } from './format-transactions.js';
 
 /**
  * Builds the diagram data for a transaction result. Each anomaly is shown with its dependency cycle or, if it has no
@@ -21,8 +22,7 @@ export function pictureOfTransactions(found: TransactionsResult): Picture {
     ...(one.cycle.length === 0 && { arrows: arrowsOf(one) }),
   }));
   const { verdict, consistency: level, strongest = [] } = found;
-  const left = `strongest not ruled out: ${strongest.length === 0 ? 'none' : strongest.join(', ')}`;
-  return { verdict, title: level === 'all' ? left : headOf(verdict, level), findings };
+  return { verdict, title: level === 'all' ? strongestText(strongest) : headOf(verdict, level), findings };
 }
 
 /**

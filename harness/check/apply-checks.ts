@@ -42,11 +42,12 @@ export function applyChecks(
   const ofChecks = mustProve
     ? provenCoverage(checks, results, run, options)
     : flattened(results.map((one) => one.coverage));
+  const facts = { result, judgement, boundaries, isAsWritten: isAsWritten(scenario, options) };
   const coverage = [
-    ...coverageOf(scenario, { result, judgement, boundaries }, [...ofChecks, ...unmeasuredChecks(general)]),
+    ...coverageOf(scenario, facts, [...ofChecks, ...unmeasuredChecks(general)]),
     ...(explored?.coverage ?? []),
   ];
-  const { requireChecks = isAsWritten(scenario, options) || !run.workload.hasMajority } = options;
+  const { requireChecks = facts.isAsWritten || !run.workload.hasMajority } = options;
   const undecided =
     violations.length > 0 ? null : (whyUnfinished(run, results) ?? (requireChecks ? whyUnchecked(coverage) : null));
   return {

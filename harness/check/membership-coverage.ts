@@ -14,7 +14,7 @@ const UNCHANGED = {
   noEffect: { code: 'unchanged-members', reason: 'none took effect' },
   noRequest: {
     code: 'unrequested-change',
-    reason: 'the operator requested none; the walk of fuzz does, and so does the fault reconfigure',
+    reason: 'none was requested; fuzz requests changes, and so does the fault reconfigure',
   },
 } as const;
 
@@ -42,7 +42,7 @@ export function membershipCoverage(scenario: Scenario, result: RunResult): Cover
     { check: MEMBERSHIP_CHANGES, ...whyUnchanged(scenario, result) },
     {
       check: 'changes after the recovery',
-      reason: 'the operator stops with the faults, so a cluster that refuses all later changes passes',
+      reason: 'changes are requested only while faults last, so a cluster that refuses all later changes passes',
     },
   ];
 }

@@ -15,10 +15,13 @@ export interface RunResults {
   readonly result: RunResult;
   readonly judgement: Judgement | null;
   readonly boundaries: readonly BoundaryJudgement[];
+  /** False if the fuzzer or a repro has changed the scenario's faults or workload. */
+  readonly isAsWritten: boolean;
 }
 
 /** Returns the limits that a run came near, including those of its history's check, and those that its scenario declares. */
-export function runLimits(scenario: Scenario, { result, judgement, boundaries }: RunResults): CheckLimit[] {
+export function runLimits(scenario: Scenario, results: RunResults): CheckLimit[] {
+  const { result, judgement, boundaries } = results;
   const limits = checkLimits(historyCheckOf(scenario), judgement, result.history);
   for (const { part, history, judgement: own } of boundaries)
     limits.push(...conversionLimits(historyCheckOf(scenario.parts![part]!), own, history));
@@ -35,12 +38,12 @@ export function runLimits(scenario: Scenario, { result, judgement, boundaries }:
   if (isComposed(scenario.protocol) && (scenario.network?.duplicate ?? 0) > 0)
     limits.push({ check: 'duplicated calls', reason: 'the network never duplicates a call between parts' });
   limits.push(...unknownOptionNodes(scenario), ...declaredLimits(scenario), ...ignoredFields(scenario, result));
-  return [...limits, ...(judgement?.verdict === 'violation' ? [] : crashLimits(scenario, result))];
+  return [...limits, ...(judgement?.verdict === 'violation' ? [] : crashLimits(scenario, results))];
 }
 
 /** Only the scenario's own crashes count, because a campaign varies the disks and the times of the crashes that it adds. */
-function crashLimits(scenario: Scenario, result: RunResult): NotChecked[] {
-  const { protocol, faults = [], disk, check } = scenario;
+function crashLimits(scenario: Scenario, { result, isAsWritten }: RunResults): NotChecked[] {
+  const { protocol, faults = [], disk, check, clients } = scenario;
   const crashes = faults.flatMap((one) => (one.do === 'crash' || one.do === 'restart' ? (one.at ?? 0) : []));
   if (crashes.length === 0 || result.ending !== 'finished' || nodeKindOf(protocol).hasFinalReads === true) return [];
   const limits: NotChecked[] = [];
@@ -49,7 +52,9 @@ function crashLimits(scenario: Scenario, result: RunResult): NotChecked[] {
   const reads = result.finalPhase === undefined ? (historyCheckOf({ check })?.reads.names ?? []) : [];
   if (reads.length === 0) return limits;
   const lastRead = result.history.findLast(({ type, f }) => type === 'ok' && reads.includes(f))?.time ?? Infinity;
-  if (crashes.some((at) => at > lastRead && at <= result.virtualTime))
+  // The fuzzer may end a run early, or change its workload. If the clients outlast the crash, other seeds read after it.
+  const clientsStop = isAsWritten || clients === undefined ? 0 : (clients.stop ?? Infinity);
+  if (crashes.some((at) => at > lastRead && at >= clientsStop && at <= result.virtualTime))
     limits.push({
       check: 'lost writes',
       reason: `no read followed the last crash${scenario.finalReads ? '' : editAdvice(scenario, '; set finalReads: true')}`,

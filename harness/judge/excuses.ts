@@ -132,7 +132,7 @@ export const DESIGN_ASSUMPTIONS: readonly DesignAssumption[] = [
         // Clients can spend the whole limit waiting for the deaf node, which is no fault of the others.
         applies: (facts) => hasCause(facts, SERVICE_CAUSES.late) && mayAskDeafNode(facts),
         notChecked: () => ({
-          check: 'the time limit of progress for clients of a deaf node',
+          check: 'the time limit of progress for clients of a node that cannot receive',
           reason: 'a run recovered late, so clients that avoid that node decided',
         }),
       },

@@ -93,10 +93,10 @@ export function lostDutyOf(facts: ExcuseFacts): readonly string[] | undefined {
 /** Returns the line for nodes without most of which no service is required. */
 export function lostDutyNotice(scenario: Scenario, duty: readonly string[]): NotChecked {
   const lost = lossInWords(duty, descriptionOf(scenario).outages.selected !== undefined);
-  const advice = editAdvice(scenario, '; to require it, set swarm.permanent: true');
+  const advice = editAdvice(scenario, '; to require a failover, set swarm.permanent: true');
   return {
     check: `service while ${lost} down`,
-    reason: `no other node sent such messages in a profiling run${advice}`,
+    reason: `no other node seems able to take over${advice}`,
   };
 }
 

@@ -28,7 +28,7 @@ export function withOutageWarning(failed: ScenarioRun, passed: ScenarioRun, syst
   const others = claimed.length === 1 ? ', with any other nodes that may stay down (true selects all)' : '';
   const untried = claimed.filter((node) => !down.includes(node));
   return withClaimWarning(failed, passed, {
-    ...(untried.length > 0 && { remark: `; the same may hold for ${nameList(untried, 'or')}` }),
+    ...(untried.length > 0 && { remark: `; losing ${nameList(untried, 'or')} instead may have the same effect` }),
     cause: `permanent outage of ${claim}`,
     condition: `while ${nameList(down, 'and')} ${down.length === 1 ? 'stays' : 'stay'} down`,
     claim: { 'swarm.permanent': claim },

@@ -289,7 +289,7 @@ export function reachGaps(reach: Reach, listed: readonly NotChecked[]): NotCheck
 
 /** Returns the gaps of `reachGaps` and those of a minimal scale, each with its rank and remedy. */
 export function rankedGaps(reach: Reach, listed: readonly NotChecked[], subject: GapSubject): Gap[] {
-  return [...ruleGaps(reach, listed, subject), ...minimalScaleGaps(reach)];
+  return [...ruleGaps(reach, listed, subject), ...minimalScaleGaps(reach, subject)];
 }
 
 function ruleGaps(reach: Reach, listed: readonly NotChecked[], subject: GapSubject): Gap[] {
@@ -321,8 +321,14 @@ export function isOfScale({ check }: NotChecked): boolean {
   return Object.values(MINIMAL_SCALE).some((gap) => gap.check === check);
 }
 
-function minimalScaleGaps(reach: Reach): Gap[] {
-  const asksAnyServer = reach.possible.targetPolicy?.includes('random') === true;
+/** Clients that follow a leader meet the other servers in a campaign, which replaces the leader and varies their target. */
+function remedyForOneAnswering({ possible }: Reach, subject: GapSubject): string | undefined {
+  if (possible.targetPolicy?.includes('random') === true) return undefined;
+  const followsLeader = possible.targetPolicy?.includes('leader') === true;
+  return subject === 'run' && followsLeader ? COMMAND_REMEDIES.fuzz : MINIMAL_SCALE.answeringServers.remedy;
+}
+
+function minimalScaleGaps(reach: Reach, subject: GapSubject): Gap[] {
   // A second server would add nothing to a system without messages.
   const isByDesign = (metric: ScaleMetric): boolean =>
     metric === 'servers' && reach.possible.withoutMessages !== undefined;
@@ -331,7 +337,7 @@ function minimalScaleGaps(reach: Reach): Gap[] {
     .map((metric) => ({
       ...MINIMAL_SCALE[metric],
       reason: SCALE_WORDS[metric][0],
-      ...(metric === 'answeringServers' && asksAnyServer && { remedy: undefined }),
+      ...(metric === 'answeringServers' && { remedy: remedyForOneAnswering(reach, subject) }),
     }));
 }
 

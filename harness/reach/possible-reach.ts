@@ -17,6 +17,7 @@ import { trafficOf } from '../swarm/plan-frame.js';
 import { reachSets, type ReachSets } from './reach.js';
 import { TRANSACTION_PATTERNS } from './transaction-patterns.js';
 import { requestsWithUniqueValues, retriedOverwrites } from './workload-facts.js';
+import { declaresLeader } from '../description/leader.js';
 import { addsFaults } from '../swarm/adds-faults.js';
 import { workloadRequests } from '../../engine/operations/workload-requests.js';
 
@@ -35,12 +36,10 @@ export function possibleReach(scenario: Scenario, offered: Iterable<string> = []
   const faults = possibleFaults(scenario);
   const mayCrash = faults.includes('crash');
   const mayStayDown = declaredPermanent(scenario) === true || protocol.faultModel?.permanent !== false;
-  // The result of a scenario without any check already says that it checked nothing.
-  const hasChecks = (protocol.invariants ?? []).length + namesOfChecks(scenario).length > 0;
   const { neverSucceeded = [] } = checkReachOf(scenario) ?? {};
   const setAside = neverSucceeded.filter((name) => !requests.includes(name));
   const sets: ReachSets = {
-    compared: hasChecks ? requests : [],
+    compared: shouldCompareReplies(scenario) ? requests : [],
     sent: [...requests, ...declared.filter((name) => !ofOthers.includes(name)), ...setAside],
     succeeded: [...requests, ...setAside],
     setAside,
@@ -62,6 +61,12 @@ export function possibleReach(scenario: Scenario, offered: Iterable<string> = []
   return reachSets((dimension) => sets[dimension] ?? []);
 }
 
+/** The result already says so if a scenario has no check at all, or gives its reason for not checking the results. */
+function shouldCompareReplies(scenario: Scenario): boolean {
+  const hasChecks = (scenario.protocol.invariants ?? []).length + namesOfChecks(scenario).length > 0;
+  return hasChecks && scenario.notChecked?.['results'] === undefined;
+}
+
 /** A seed may resize the parts of a composed system, so a restart counts for the node's part. */
 export function unitOf(protocol: AnyProtocol, node: string): string {
   return partOfNode(protocol, node)?.name ?? node;
@@ -76,7 +81,7 @@ export function faultName(fault: { readonly do: string }): string {
 /** Returns the facts that decide which check leads a short report, and which advice can apply. */
 function factsForReports(scenario: Scenario, faults: readonly string[]): ReachSets {
   const fuzzed = fuzzedFamilies(scenario);
-  const target = scenario.clients?.target;
+  const target = scenario.clients?.target ?? (declaresLeader(scenario) ? 'leader' : undefined);
   const mainInvariants = (scenario.protocol.invariants ?? []).filter(({ isMain }) => isMain);
   return {
     excludedFaults: faults.filter((name) => !fuzzed.includes(kindOf({ do: name }).family)),

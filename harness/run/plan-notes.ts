@@ -70,7 +70,7 @@ function byzantineNotes({ scenario, result: { byzantine } }: ScenarioRun): strin
   return byzantineLimits(scenario).flatMap(({ protocol, nodes, tolerated }) => {
     const names = nodes.filter((node) => byzantine.includes(node)).join(', ');
     const limit = `${protocol} tolerates ${tolerated} of ${nodes.length}`;
-    return names === '' ? [] : `Byzantine, and so not judged by invariants and properties: ${names} (${limit})`;
+    return names === '' ? [] : `Byzantine, and so not checked by invariants and properties: ${names} (${limit})`;
   });
 }
 

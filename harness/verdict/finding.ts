@@ -14,7 +14,7 @@ const GAPS = {
   'idle-check': () => 'a check could not have failed',
   // Some run has raised a suspicion.
   'violation-in-repro': (property) => `the repro itself violates ${property}`,
-  'violation-in-sample': (properties) => `a sample violates ${properties}`,
+  'violation-in-sample': (properties) => `a random run violates ${properties}`,
   'violation-in-extra-run': () => 'an extra run had a violation',
   question: () => 'the scenario must answer a question',
   'real-reading': () => 'a run depends on the real clock or on real randomness',
@@ -35,7 +35,7 @@ const GAPS = {
   // An exploration was too small.
   'still-clocks': () => 'clocks stood still',
   'small-bounds': () => 'below the default bounds',
-  'few-samples': () => 'too few deep samples ran; allow more --time',
+  'few-samples': () => 'too few random runs beyond the bounds; allow more --time',
   // A saved failure has not been ruled out.
   'earlier-rules': () => 'the file was saved under earlier rules',
   'hidden-failure': () => 'a gap could hide the failure',

@@ -166,7 +166,7 @@ function limitsOf({ run, isConclusive, trouble, outstanding, violation, obstacle
   const limits: CheckCoverage[] = [];
   if (!isConclusive) {
     const why = violation?.message ?? obstacle ?? 'it reached its limit of work';
-    const reason = `work was still outstanding when the continuation ended after ${roughly(trouble.now - outstanding.end)}: ${why}`;
+    const reason = `work was still outstanding ${roughly(trouble.now - outstanding.end)} after the run, when the simulation stopped: ${why}`;
     limits.push({ check: 'hangs', reason, isRequired: false });
   }
   const { scenario, added, result } = run;
@@ -177,7 +177,7 @@ function limitsOf({ run, isConclusive, trouble, outstanding, violation, obstacle
   if (scenario.history === 'measured' && trouble.unknown.length >= MEASURED_UNKNOWN_MAX)
     unexplained(`history is "measured", so only the first ${MEASURED_UNKNOWN_MAX} are examined`);
   else if (isPermanent && trouble.unknown.some(({ startedAt }) => startedAt > settledAt && startedAt < scenario.until))
-    unexplained('a fault lasted until the end of the run, and so excuses every error and timeout');
+    unexplained('a fault lasted until the end of the run, and so could explain any error or timeout');
   return limits;
 }
 

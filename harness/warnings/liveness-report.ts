@@ -25,7 +25,7 @@ export function partialOutages(scenario: Scenario): NotChecked {
   return { check: 'partial outages', reason: `while a fault lasts, any request satisfies progress${advice}` };
 }
 
-const CUT_SHORT = 'the continuation could not tell late from stuck';
+const CUT_SHORT = 'the simulation stopped too soon to tell late from stuck';
 export const EXEMPTION_ADVICE = 'if that is intended, add this to the scenario:';
 
 export function warningOf(result: Pick<SubjectResult, 'stall' | 'cause' | 'sequel'>): Warning {

@@ -1,6 +1,6 @@
 import { counted } from '../../../checkers/values.js';
 import type { OpeningPhase } from '../../../engine/clients/clients-config.js';
-import { formatDuration } from '../../../engine/index.js';
+import { formatDuration, type NodeSelector } from '../../../engine/index.js';
 import { durationsInWords, selectorInWords } from './plan-in-words.js';
 
 type ClientSettings = Omit<OpeningPhase, 'until'>;
@@ -26,7 +26,16 @@ export function clientsInWords(settings: ClientSettings): string {
   if (think !== undefined) parts.push(`${durationsInWords(think)} between operations`);
   if (timeout !== undefined) parts.push(`timeout ${formatDuration(timeout)}`);
   if (target !== undefined)
-    parts.push(`requests go to ${typeof target === 'string' ? TARGETS[target] : selectorInWords(target.nodes)}`);
+    parts.push(`requests go to ${typeof target === 'string' ? TARGETS[target] : targetsInWords(target.nodes)}`);
   if (calls !== undefined) parts.push(`calls between parts go to ${TARGETS[calls]}`);
   return parts.join(', ');
+}
+
+/**
+ * Each request goes to one node, and `random` selects only running ones. Its number is therefore of no interest, and may
+ * exceed the size of a cluster that has been shrunk.
+ */
+function targetsInWords(nodes: NodeSelector): string {
+  const isAnyNode = typeof nodes === 'object' && 'random' in nodes && nodes.of === undefined;
+  return isAnyNode ? 'any running node' : selectorInWords(nodes);
 }

@@ -5,7 +5,7 @@ import { failedWith } from '../../../harness/verdict/decide.js';
 
 export { DETERMINISM };
 
-const DIFFERS = 'the run differs between direct and recorded mode';
+const DIFFERS = 'the run changes when its states are recorded';
 
 /**
  * Compares two runs that made the same random choices but used different execution modes, and returns the first run. If

@@ -123,10 +123,10 @@ function sections(terminal: Terminal, linesByTitle: Readonly<Record<string, read
   );
 }
 
-/** Without `isFull`, a long path, as of an installed library, is cut to the name of its file, to save a line per step. */
+/** Without `isFull`, a step has only the position of its statement, and not that of its handler. */
 function locatedLines(links: readonly ChainLink[], terminal: Terminal, isFull: boolean): string[] {
   const positionOf = (source: StepSource): string =>
-    !isFull && source.file.length > PATH_LENGTH_MAX ? briefSource(source) : sourceText(source);
+    isFull ? sourceText(source) : statementText(source, clickablePosition);
   return links.flatMap((link) => stepLines(link, link.source && positionOf(link.source), terminal));
 }
 
@@ -176,7 +176,7 @@ function briefSteps({ keySteps = [], chain = [] }: BriefStory): readonly ChainLi
 /** Formats a step with the position of its statement. */
 function briefStepLines(link: ChainLink, terminal: Terminal): string[] {
   const { source } = link;
-  return stepLines(link, source && briefSource(source), terminal);
+  return stepLines(link, source && statementText(source, briefPosition), terminal);
 }
 
 /** Leaves out a position that needs a line of its own. `explain` shows them all. */
@@ -186,10 +186,18 @@ function tightStepLines(link: ChainLink, terminal: Terminal): string[] {
   return located.length > bare.length ? bare : located;
 }
 
-function briefSource(source: StepSource): string {
+/** A statement in a shared helper also gets the line that called it: `log.ts:12 via raft.ts:95`. */
+function statementText(source: StepSource, positionText: (position: SourcePosition) => string): string {
   const { caller, statement = source } = source;
-  if (caller === undefined) return briefPosition(statement);
-  return `${briefPosition(caller)} → ${caller.file === statement.file ? `:${statement.line}` : briefPosition(statement)}`;
+  if (caller === undefined) return positionText(statement);
+  const call = caller.file === statement.file ? `line ${caller.line}` : briefPosition(caller);
+  return `${positionText(statement)} via ${call}`;
+}
+
+/** A long path, as of an installed library, is cut to the name of its file, to save a line per step. */
+function clickablePosition(position: SourcePosition): string {
+  const { file, line } = position;
+  return file.length > PATH_LENGTH_MAX ? briefPosition(position) : `${file}:${line}`;
 }
 
 function briefPosition({ file, line }: SourcePosition): string {

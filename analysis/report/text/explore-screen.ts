@@ -141,7 +141,7 @@ function coverage(report: ExploreReport, terminal: Terminal, isBuiltIn: boolean)
     ...list('finished', (report.smaller ?? []).map(clean)),
     ...list('samples', report.samples === undefined ? [] : [samplesText(report.samples)]),
     ...(report.samples?.otherViolations ?? []).flatMap(({ property, message, repro }) => [
-      ...flowed('warning', `a sample violates ${property}, which the search does not check: ${message}`, terminal),
+      ...flowed('warning', `a random run violates ${property}, which the search does not check: ${message}`, terminal),
       ...copyLines(fileLines(repro).reproduce, fileLines(repro).look, terminal),
     ]),
     ...list('growing', unfinished?.growing ?? growing),

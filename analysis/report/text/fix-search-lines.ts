@@ -89,12 +89,14 @@ export function searchSentence(search: Counts, property: string): string {
  * Formats the result of the search that follows a repro's passing run.
  *
  * @param command the command that replays the repro
+ * @param isFull true to say how the failure was first found, even if that does not explain why more seeds are needed
  */
 export function fixSearchLines(
   given: FixSearchReport,
   property: string,
   command: string,
   terminal: Terminal,
+  isFull: boolean,
 ): string[] {
   const search = legibleReport(given);
   const { result, failures, notChecked, longerRuns } = search;
@@ -113,7 +115,7 @@ export function fixSearchLines(
     ...(search.undecided && result !== 'found' ? prose('undecided', undecidedText(search.undecided), terminal) : []),
     ...(result === 'found' ? prose('tried', triedText(search), terminal) : []),
     ...(search.interrupted ? [label('interrupted', 'the search is incomplete', terminal)] : []),
-    ...prose('first found', effortText(search), terminal),
+    ...(isFull || advisesMore ? prose('first found', effortText(search, isFull), terminal) : []),
     ...assumesLines(search, terminal),
     ...(result === 'earlier-rules' ? prose('to decide', EARLIER_RULES_ADVICE, terminal) : []),
     ...(mayBeRarer ? prose('note', RARE_FAILURE, terminal) : []),
@@ -125,15 +127,10 @@ export function undecidedText({ count, seed, reason }: NonNullable<Counts['undec
   return `${many(count, 'seed')} (first: ${seed}): ${reason}`;
 }
 
-function effortText({ origin: { seed, runs, strategy } }: Counts): string {
+function effortText({ origin: { seed, runs, strategy } }: Counts, isFull: boolean): string {
   if (runs === undefined) return `with seed ${seed}; the repro does not record after how many seeds`;
-  return `after ${many(runs, 'seed')}${strategy === undefined ? '' : `, by ${strategyText(strategy)}`}`;
-}
-
-/** `dense` gets the first seeds, and so finds the first bugs of most users. Its name alone would tell them nothing. */
-function strategyText(strategy: string): string {
-  const named = `the fuzzer's strategy "${strategy}"`;
-  return strategy === 'dense' ? `random fault injection (${named})` : named;
+  const method = isFull && strategy !== undefined ? `, by the fuzzer's strategy "${strategy}"` : '';
+  return `after ${many(runs, 'seed')}${method}`;
 }
 
 function failureLines(failure: FixSearchReport['failures'][number], terminal: Terminal): string[] {

@@ -282,8 +282,15 @@ function failureBoundLines(report: Summary, terminal: Terminal): string[] {
       ? 'too few to estimate a failure rate'
       : `the failure rate is below ${(100 * failingAtMost).toPrecision(2)} % with 95 % confidence`;
   const sample = sampleText(report);
-  const exception = warnings.length > 0 ? ', which does not count the warnings' : '';
-  return dimParagraph(`no failures in ${sample}: ${bound}${failingAtMost === null ? '' : exception}`, 2, terminal);
+  const exception = failingAtMost === null ? '' : uncountedText(warnings);
+  return dimParagraph(`no failures in ${sample}: ${bound}${exception}`, 2, terminal);
+}
+
+/** Uses the names that the screen has for these entries: the headline does not count a question as a warning. */
+function uncountedText(warnings: readonly CampaignWarning[]): string {
+  const byName = Map.groupBy(warnings, ({ isQuestion }) => (isQuestion ? 'question' : 'warning'));
+  const names = Array.from(byName, ([name, { length }]) => (length === 1 ? name : `${name}s`));
+  return names.length === 0 ? '' : `, not counting the ${names.join(' and the ')} above`;
 }
 
 /** Formats the advice for a campaign that its time limit has ended, if it has found nothing in few seeds. */

@@ -67,10 +67,13 @@ export interface ReplayDetail {
   readonly isFull: boolean;
   /** True to show the whole timeline, with all console output. */
   readonly logs: boolean;
+  /** The command that exports the repro as a test, with which the report of a confirmed fix ends. */
+  readonly keepAsTest: string | undefined;
 }
 
 /** Formats the run below the verdict. A run that passes gets no sign, because its ✓ would look like that of a fix. */
-export function savedRunLines(report: ReplayReport, { isFull, logs }: ReplayDetail, terminal: Terminal): string[] {
+export function savedRunLines(report: ReplayReport, detail: ReplayDetail, terminal: Terminal): string[] {
+  const { isFull, logs } = detail;
   const { run, search } = report;
   if (run.verdict === 'violation' && search === undefined)
     return ['', isFull ? runScreen(run, terminal, logs) : briefFailureScreen(run, terminal)];
@@ -83,9 +86,17 @@ export function savedRunLines(report: ReplayReport, { isFull, logs }: ReplayDeta
     ...warningLines(shown, terminal, isFull),
     ...(shown.undecided === null ? [] : prose('undecided', shown.undecided, terminal)),
     ...details,
-    // The failures of a search have commands of their own.
-    ...(search?.failures.length ? [] : copyLines(shown.reproduce, shown.look, terminal)),
+    ...commandLines({ ...report, run: shown }, detail, terminal),
   ];
+}
+
+function commandLines({ run, search, verdict }: ReplayReport, detail: ReplayDetail, terminal: Terminal): string[] {
+  // The failures of a search have commands of their own.
+  if (search?.failures.length) return [];
+  const ofSavedRun = copyLines(run.reproduce, run.look, terminal);
+  if (search === undefined || verdict !== 'ok' || detail.keepAsTest === undefined) return ofSavedRun;
+  const keep = `  ${terminal.paint('dim', 'keep as a test:')} ${detail.keepAsTest}`;
+  return detail.isFull ? [...ofSavedRun, keep] : [keep];
 }
 
 function savedRunText(run: RunReport): string {

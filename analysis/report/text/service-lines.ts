@@ -3,7 +3,7 @@ import type { SkipLimits } from '../../../harness/timeline/pilot-run.js';
 import { exceedsQuorum, fractionsDiffer } from '../../../harness/timeline/service-comparisons.js';
 import type { ServiceSummary } from '../../../harness/timeline/service-summary.js';
 import type { RunReport } from '../json/reports.js';
-import { counted, prose } from './layout.js';
+import { counted, durationText, prose } from './layout.js';
 import type { Terminal } from './terminal.js';
 
 /** The explanations that `run` and `study` add to their warnings. */
@@ -22,8 +22,12 @@ export function fractionText(fraction: number): string {
   return `${Number((100 * fraction).toFixed(digits))} %`;
 }
 
-/** Formats the time in service of a run, unless it had no outage and always a quorum. */
-export function uptimeLines({ service }: RunReport, terminal: Terminal): string[] {
+/**
+ * Formats the time in service of a run, unless it had no outage and always a quorum.
+ *
+ * @param isFull true to add the length from which a silence is an outage
+ */
+export function uptimeLines({ service }: RunReport, terminal: Terminal, isFull = false): string[] {
   if (service === undefined) return [];
   const { servedTime, quorumTime, outages, outageAfter, from } = service;
   const isUneventful = outages.every((outage) => outage.from === from && outage.recovery !== null);
@@ -31,16 +35,16 @@ export function uptimeLines({ service }: RunReport, terminal: Terminal): string[
   const longest = outages.reduce((most, { length }) => Math.max(most, length), 0);
   const count = Math.round(outages.reduce((sum, outage) => sum + outage.count, 0));
   const quorum = quorumTime === null ? '' : `, with a quorum for ${fractionText(quorumTime)}`;
-  const figures =
-    `${fractionText(servedTime)} of the time${quorum}; ${counted(count, 'outage')} of more than ` +
-    `${formatLongDuration(outageAfter)}${count === 0 ? '' : `, the longest ${formatLongDuration(longest)}`}`;
+  const threshold = isFull ? ` of more than ${durationText(outageAfter)}` : '';
+  const length = count === 0 ? '' : `, ${count === 1 && !isFull ? 'of' : 'the longest'} ${durationText(longest)}`;
+  const figures = `${fractionText(servedTime)}${quorum}; ${counted(count, 'outage')}${threshold}${length}`;
   return prose('uptime', figures, terminal);
 }
 
 /** Formats the time in service, with any remarks on it and the reason why service stopped. */
 export function serviceLines(report: RunReport, terminal: Terminal): string[] {
   const { service } = report;
-  const uptime = uptimeLines(report, terminal);
+  const uptime = uptimeLines(report, terminal, true);
   if (service === undefined || uptime.length === 0) return [];
   const remarks = [
     fractionsDiffer(service.servedRequests, service) &&

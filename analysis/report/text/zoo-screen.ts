@@ -21,12 +21,12 @@ export function zooScreen(report: ZooReport, asked: number, terminal: Terminal):
   const planted = rows.filter(({ bug }) => bug !== null);
   const found = planted.filter((row) => row.found).length;
   const cut = interrupted ? `; interrupted with ${asked - rows.length} of ${asked} unfinished` : '';
-  const what = `${found} of ${counted(planted.length, 'planted bug')} found in storms`;
+  const what = `${found} of ${counted(planted.length, 'planted bug')} found in stress scenarios`;
   lines.push(
     `  ${paint('bold', what)}, by ${counted(campaigns, 'campaign')} of up to ${counted(budget, 'seed')}${cut}`,
     ...dimParagraph(
-      'Each seed runs in every storm of the protocol until one fails. Seeds and times are medians over the campaigns. The other columns describe the first failure; ' +
-        'size is its number of faults and operations before → after shrinking. To reproduce it: splitbrain fuzz STORM --bug BUG --seed SEED',
+      'Each seed runs in every stress scenario of the protocol until one fails. Seeds and times are medians over the campaigns. The other columns describe the first failure; ' +
+        'size is its number of faults and operations before → after shrinking. To reproduce it: splitbrain fuzz SCENARIO --bug BUG --seed SEED',
       2,
       terminal,
     ),

@@ -51,7 +51,8 @@ function skippedGaps({ faults, reach }: CampaignTally): NotChecked[] {
   const isSmall = (reach?.scale.servers ?? Infinity) < SERVERS_TO_LOSE_ONE;
   const spared = skipped.filter((family) => isSmall && !NEVER_SPARED.includes(family));
   const others = skipped.filter((family) => !spared.includes(family));
-  const sentence = (names: string): string => `each ${names} fault that was drawn missed its trigger or had no target`;
+  const sentence = (names: string): string =>
+    `every planned ${names} fault waited for an event that never came, or found no node to hit`;
   return [...gap('fault targets', spared, sentence), ...gap('fault triggers', others, sentence)];
 }
 

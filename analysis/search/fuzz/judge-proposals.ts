@@ -124,7 +124,9 @@ function sumOf(scenario: Scenario, passed: readonly PassedProposal[], limits: re
     return proposal.checks === 'safety' ? checks.filter(({ check }) => !isAboutService(check)) : checks;
   });
   const undecided = passed.flatMap(({ run }) =>
-    run.verdict === 'undecided' ? { check: 'the safety of some walks', reason: run.undecided } : [],
+    run.verdict === 'undecided'
+      ? { check: 'the safety of some runs with overlapping faults', reason: run.undecided }
+      : [],
   );
   return {
     warned: passed.find(({ run }) => run.warnings.length > 0)?.run,

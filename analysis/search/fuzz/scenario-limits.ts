@@ -20,7 +20,7 @@ import type { SeedOutcome } from './seed-outcome.js';
 
 const NO_TWINS = {
   check: 'Byzantine nodes',
-  reason: 'the protocol tolerates some, but the swarm omits the family byzantine or the strategy twins',
+  reason: 'the protocol tolerates some, but swarm.families omits byzantine or swarm.strategies omits twins',
   isRequired: false,
 };
 
@@ -68,7 +68,7 @@ function withSkippedFinalChecks(scenario: Scenario, totals: readonly CheckTotal[
 }
 
 function adviceFor(scenario: Scenario): string {
-  if (scenario.prefix !== undefined) return 'the continuations of a script check only safety, so fuzz a scenario too';
+  if (scenario.prefix !== undefined) return 'runs that continue a script check only safety, so fuzz a scenario too';
   const advice = editAdvice(scenario, ', so set swarm.permanent to true (check anyway) or false (no such runs)');
   return `a run ends early if a node stays down${advice}`;
 }

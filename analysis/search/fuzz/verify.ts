@@ -100,8 +100,8 @@ export function verifyScenario(
   const first = run('direct');
   const { digest, events, violations, ending, endingMessage } = first.result;
   const difference =
-    differenceBetween('two runs in direct mode', first, run('direct')) ??
-    differenceBetween('direct and recorded mode', first, run('recorded'));
+    differenceBetween('two runs of one seed', first, run('direct')) ??
+    differenceBetween('runs with and without recording of states', first, run('recorded'));
   const findings = violations.filter(({ property }) => RULES.has(property));
   // Nothing else stops these runs, because they have no observer.
   const hasSetupFailed = ending === 'stopped' && scenario.clients?.setup !== undefined;
@@ -121,7 +121,7 @@ export function verifyScenario(
 }
 
 function askedCoverage(scenario: Scenario, bug: string | undefined, result: RunResult): CheckCoverage[] {
-  const ofRun = coverageOf(scenario, { result, judgement: null, boundaries: [] }, []);
+  const ofRun = coverageOf(scenario, { result, judgement: null, boundaries: [], isAsWritten: true }, []);
   return [...disabledBug(scenario, bug).map(asLimit), ...ofRun.filter(({ code }) => code !== undefined)];
 }
 

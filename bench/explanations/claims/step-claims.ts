@@ -50,11 +50,14 @@ export const OF_STEPS: readonly Claim[] = [
   },
   {
     // The trace cannot show the change, but it has the step that the message would have preceded.
-    pattern: /; arriving at ([\d.]+ s), it would have changed/g,
-    holds: (reader, send, time) => reader.stepsAt(send.peer ?? null, time).some(({ id }) => id > send.id),
+    pattern: /(?:;|, still in flight when) \S+ uses its old .+? at ([\d.]+ s)/g,
+    holds(reader, send, time) {
+      const arrival = reader.caused(send, 'deliver')[0]?.id ?? Infinity;
+      return reader.stepsAt(send.peer ?? null, time).some(({ id }) => id > send.id && id < arrival);
+    },
   },
   {
-    pattern: /, still in flight/g,
+    pattern: /, still in flight(?! when)/g,
     holds: (reader, send) => reader.caused(send, 'deliver').length + reader.caused(send, 'drop').length === 0,
   },
   {

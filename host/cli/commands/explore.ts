@@ -47,7 +47,7 @@ export function addExplore(program: Command, context: CommandContext, done: (cod
     .command('explore')
     .summary('check every order of events within bounds')
     .description(
-      "Runs a scenario's handlers through every order of deliveries, timeouts, losses and crashes within bounds. Without --bound, it raises the bounds step by step while time remains, reports the largest that it completed, and then samples deep runs at the scenario's real size.",
+      "Runs a scenario's handlers through every order of deliveries, timeouts, losses and crashes within bounds. Without --bound, it raises the bounds step by step while time remains, reports the largest that it completed, and then makes longer random runs at the scenario's real size.",
     )
     .argument('[scenario]', `${SCENARIO_HELP}; or a script to continue`)
     .optionsGroup(COMMON_OPTIONS)

@@ -73,7 +73,7 @@ export function addFuzz(program: Command, context: CommandContext, done: (code: 
       `number of seeds, counted per shard (default: ${FUZZ_RUNS}, or unlimited with --time)`,
       countOption,
     )
-    .option('-t, --time <time>', 'time limit of the search, e.g. 5m; grouping may add a tenth or 10 s', timeOption)
+    .option('-t, --time <time>', 'time limit of the search, e.g. 5m', timeOption)
     .option('-s, --seed <seed>', 'first seed', seedOption, '1')
     .option('--set <key=value>', 'override a scenario field (repeatable)', settingOption)
     .option('-b, --bug <name>', BUG_HELP)

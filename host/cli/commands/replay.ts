@@ -7,7 +7,7 @@ import { TextPieces } from '../../input/files/text-pieces.js';
 import { standardInput } from '../../input/files/text-stream.js';
 import { RunawayHandler } from '../../workers/pool/executor.js';
 import type { ReplayReport } from '../../../analysis/report/json/reports.js';
-import { fileLines } from '../../../analysis/report/reproduce.js';
+import { fileLines, testCommand } from '../../../analysis/report/reproduce.js';
 import { fixSearchLines } from '../../../analysis/report/text/fix-search-lines.js';
 import { grouped, widthOf } from '../../../analysis/report/text/layout.js';
 import { oneRunLines, savedRunLines } from '../../../analysis/report/text/replay-screen.js';
@@ -102,10 +102,14 @@ function breakAtOption(text: string): number | 'violation' {
   throw new InvalidArgumentError(`expected an event number or "violation", got ${JSON.stringify(text)}`);
 }
 
+function isFullReport({ full, logs }: ReplayFlags): boolean {
+  return full === true || logs === true;
+}
+
 async function replay(file: string, flags: ReplayFlags, context: CommandContext): Promise<ExitCode> {
   const { terminal, pool } = context;
   const logs = flags.logs === true;
-  const isFull = logs || flags.full === true;
+  const isFull = isFullReport(flags);
   const job = {
     kind: 'replay',
     file,
@@ -136,7 +140,9 @@ async function replay(file: string, flags: ReplayFlags, context: CommandContext)
     searchFrom === undefined
       ? withoutSearch(exact, flags, context)
       : await withSearch(exact, searchFrom, flags, context);
-  const lines = [...verdict, ...savedRunLines(report, { isFull, logs }, terminal)];
+  // An exported test would not have the settings, and so would fail.
+  const keepAsTest = flags.set === undefined ? testCommand(report.file) : undefined;
+  const lines = [...verdict, ...savedRunLines(report, { isFull, logs, keepAsTest }, terminal)];
   terminal.out(
     flags.json === true ? JSON.stringify({ ...report, run: publicReport(report.run) }, null, 2) : lines.join('\n'),
   );
@@ -190,7 +196,7 @@ async function withSearch(
   const failure = search.interrupted && search.result !== 'found' ? null : FAILURE_AFTER_SEARCH[search.result];
   return {
     report: { ...exact, verdict: outcomeOf(evidenceOfFix(search), ONE_RUN).verdict, failure, search },
-    verdict: fixSearchLines(search, repro.property ?? '', command, terminal),
+    verdict: fixSearchLines(search, repro.property ?? '', command, terminal, isFullReport(flags)),
   };
 }
 

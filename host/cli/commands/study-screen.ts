@@ -116,9 +116,9 @@ function runsText({ seeds, scenarios, warnings, resumed }: StudyResult): string 
 
 function countedText(counts: readonly string[], rows: readonly StudyRow[]): string {
   const sampled = rows.filter(({ placements = 1, isExact = false }) => placements > 1 && !isExact);
-  if (sampled.length === 0) return `all ${counts.join(' or ')} counted (their mean is exact)`;
+  if (sampled.length === 0) return `all ${counts.join(' or ')} evaluated (their mean is exact)`;
   const exact = new Set(rows.flatMap(({ placements, isExact }) => (isExact === true ? (placements ?? []) : [])));
-  return `${counts.join(' or ')} counted${exact.size === 0 ? '' : ` (the mean of ${[...exact].map(grouped).join(' or ')} is exact)`}`;
+  return `${counts.join(' or ')} evaluated${exact.size === 0 ? '' : ` (the mean of ${[...exact].map(grouped).join(' or ')} is exact)`}`;
 }
 
 function experimentsText(experiments: readonly FigureTable[]): string | undefined {

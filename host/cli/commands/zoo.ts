@@ -38,7 +38,7 @@ export function addZoo(program: Command, context: CommandContext, done: (code: E
     .command('zoo')
     .summary('benchmark how quickly fuzzing finds each planted bug')
     .description(
-      "Fuzzes each planted bug with its protocol's stress scenarios (storms), and each protocol without bugs as a control. Reports how many seeds it takes " +
+      "Fuzzes each planted bug with its protocol's stress scenarios, and each protocol without bugs as a control. Reports how many seeds it takes " +
         'to find a failure, which property is violated, and how far the failure shrinks. With --generic, it instead reports the CPU time ' +
         'to find each bug from a plain scenario with the default swarm, in which nothing is tuned to the bug.',
     )

@@ -120,6 +120,7 @@ summary: Three replicas of a document.
 programs: ./adapter.js
 library: true
 convergence: { keeps: [add] }
+notChecked: { results: an edit returns no value }
 requests: [add, rename]
 nodes: 3
 until: 4s

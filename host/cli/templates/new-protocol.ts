@@ -84,6 +84,8 @@ export const ${camel} = defineProtocol<${shape}>({
   },
   roles: ['keeper', 'relay'],
   role: (node) => ({ name: node.id === node.members[0] ? 'keeper' : 'relay' }),
+  // No node keeps a copy, so none can fall behind. With a replicated log, return the last applied index.
+  position: () => null,
   invariants: [versionsGrow],
 });
 `;

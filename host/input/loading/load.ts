@@ -1,9 +1,11 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../../base/errors.js';
 import type { Experiment, Scenario } from '../../../harness/index.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import type { ProtocolSources } from '../../../harness/schema/yaml.js';
+import { protocolsOf } from '../../../engine/layout/parts-of.js';
 import { declareUnshared } from '../../../engine/layout/unshared-states.js';
 import { loaders } from '../../../scenarios/generated/loaders.js';
 import { checkArgument, rules } from '../../tasks/check-options.js';
@@ -48,7 +50,10 @@ export async function loadTarget(target: string, source?: string, load?: LoadExp
   if (target === STDIN) return loadYaml(source ?? '', 'standard input');
   const file = storedPath(target);
   if (isYaml(target)) return loadYaml(source ?? readText(file), shown(file), load);
-  if (isCodeFile(target)) return withReplaceableParts(await (await import('./load-code.js')).loadCode(file, load));
+  if (isCodeFile(target)) {
+    const found = await withReplaceableParts(await (await import('./load-code.js')).loadCode(file, load));
+    return found.kind === 'scenario' && (await isOriginalsScenario(found)) ? asBuiltIn(found) : found;
+  }
   try {
     const found = await withReplaceableParts(await shippedScenario(target));
     return found.kind === 'scenario' ? asBuiltIn(found) : found;
@@ -110,4 +115,16 @@ async function shippedScenario(name: string): Promise<Scenario | Experiment> {
   const scenario = defineScenario(found);
   declareUnshared(scenario.protocol);
   return scenario;
+}
+
+/**
+ * True for the scenario that `new --from` writes, until its user adds a setting. It only puts a fork into a scenario of the
+ * catalogue, as `--set protocol=` does, so the file has none of the fields that advice would name.
+ */
+async function isOriginalsScenario({ protocol, beforeSettings, input }: Scenario): Promise<boolean> {
+  const original = protocolsOf(protocol).find(({ forkOf }) => forkOf !== undefined)?.forkOf;
+  if (original === undefined || beforeSettings === undefined || !loaders.has(original)) return false;
+  const { builtInScenario } = await import('./choose-scenario.js');
+  if (beforeSettings.name !== (await builtInScenario(original, 'fuzz'))) return false;
+  return isDeepStrictEqual({ ...input, name: beforeSettings.name }, { ...beforeSettings.input });
 }

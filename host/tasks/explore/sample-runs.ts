@@ -120,7 +120,7 @@ async function runSamples(
         failuresMax: 1,
         ...limits,
         progress: ({ runs: done }) =>
-          task.progress({ stage: 'explore', done, total: null, text: `${target}   ${many(done, 'deep sample')}` }),
+          task.progress({ stage: 'explore', done, total: null, text: `${target}   ${many(done, 'random run')}` }),
       },
     );
   });

@@ -39,7 +39,7 @@ interface WarningRule {
 }
 
 const DECLARATION_ADVICE =
-  "The count uses the observed service. Correct the protocol's `faultModel`; `isQuorum` can describe any quorum.";
+  "The calculated uptime uses the observed service. Correct the protocol's `faultModel`; `isQuorum` can describe any quorum.";
 
 const FULL_SIMULATION_ADVICE = 'Set skipSteady: false to simulate all of the time.';
 
@@ -61,7 +61,11 @@ const RULES: readonly WarningRule[] = [
     find: findLastSeenDown,
     advice: 'If the monitor stops probing whatever is down, set `trace.missing` to `lost`.',
   },
-  { kind: 'unreplaced', find: findUnreplaced, advice: 'The direct count assumes that every replacement succeeds.' },
+  {
+    kind: 'unreplaced',
+    find: findUnreplaced,
+    advice: 'The calculated uptime assumes that every replacement succeeds.',
+  },
   {
     kind: 'unsampled',
     find: findUnsampled,
@@ -207,7 +211,7 @@ function findUnsampled(runs: readonly ServiceRun[], { replay }: Configured): str
 function findUncounted(runs: readonly ServiceRun[], { replay }: Configured): string | null {
   if (replay === undefined) return null;
   if (contradictsElections(replay, runs))
-    return 'leaders did not survive as the count expects, so the uptime rests on the runs alone';
+    return 'leaders did not survive as the calculation expects, so the uptime rests on the runs alone';
   const run = runNeedingMoreNodes(replay, runs);
   if (run === undefined) return null;
   return `with seed ${run.seed}, service stopped for most of the time in which any member was down, so the intervals allow for that in every placement`;

@@ -22,8 +22,8 @@ export function executionModeNote(recorded: ScenarioRun, runDirect: () => Scenar
   const [violation] = direct.violations;
   const verdict = violation === undefined ? direct.verdict : `a violation of ${violation.property}`;
   return [
-    `this run used recorded mode, which the visualizer and state traces need. In direct mode, the default, the run ` +
-      `differs and its verdict is ${verdict}. The modes differ if a handler keeps data outside its node; ` +
+    `this run recorded every state, for the visualizer or a trace. Without that recording, the run ` +
+      `differs and its verdict is ${verdict}. That happens if a handler keeps data outside its node; ` +
       '`splitbrain verify` finds the first difference',
   ];
 }

@@ -45,6 +45,7 @@ import { isScript, storedPath } from '../../input/files/files.js';
 import type { ExecutionMode } from '../../../engine/config.js';
 import { differenceFrom, environmentNote } from './replay-difference.js';
 import { unusedChoiceNotes } from '../../../harness/run/notes.js';
+import { smallerClusterNotes } from '../../../harness/run/smaller-cluster-notes.js';
 import { changedOptions, replacedSettingsNotes } from '../../../analysis/diagnosis/repro/replaced-settings.js';
 import { runEvidence } from '../../../analysis/search/fixes/run-evidence.js';
 import { applySettings, withLoadedSettings } from '../../input/loading/apply-settings.js';
@@ -271,7 +272,8 @@ async function replayRepro(
     reportOf(run, repro.settings ?? {}, options.trace, written, fileLines(job.file, job.settings)),
   );
   const needsSearch = job.maySearch === true && failure === 'gone' && repro.property !== undefined;
-  const omitted = new Set(job.isBrief === true ? unusedChoiceNotes(run.result) : []);
+  const details = [...unusedChoiceNotes(run.result), ...(needsSearch ? smallerClusterNotes(run.scenario) : [])];
+  const omitted = new Set(job.isBrief === true ? details : []);
   return {
     file: job.file,
     of: 'repro',
@@ -313,7 +315,7 @@ function failureIn(run: ScenarioRun, property: string | undefined): ReplayFacts[
 
 function excuseNotes({ excuses = [] }: ScenarioRun): string[] {
   return excuses.map(
-    ({ check, reason }) => `a milder plan ran in place of the saved one; not checked: ${check}: ${reason}`,
+    ({ check, reason }) => `the saved run was repeated with milder faults or load; not checked: ${check}: ${reason}`,
   );
 }
 

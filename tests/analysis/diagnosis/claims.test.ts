@@ -92,7 +92,7 @@ it.each([
   'n1: timer beat fires',
   'n1: timer ping fires; after 9 routine messages, became leader',
   'n2 → n1  Ping, retry of 0.900 s',
-  'n2 → n1  Ping; arriving at 9.900 s, it would have changed config',
+  'n2 → n1  Ping, still in flight when n1 uses its old config at 9.900 s',
   'n2 → n1  Ping, 9 s in flight',
   'n2 → n1  Ping, arrives 9 s later',
   'n2 → n1  Ping, duplicate',

@@ -203,7 +203,8 @@ describe('the key steps of a bug without a switch', () => {
     const terminal = { columns: 140, paint: (_: unknown, text: string) => text } as Terminal;
     const text = (isFull: boolean): string =>
       explanationLines({ ...rest, keySteps, chain: links }, terminal, isFull).join('\n');
-    expect(text(false)).toMatch(/^ {2}key steps\n[^]*value: 2 → 1[^]*key-steps\.test\.ts:\d+ → :\d+\n/);
+    expect(text(false)).toMatch(/^ {2}key steps\n[^]*value: 2 → 1[^]*key-steps\.test\.ts:\d+\n/);
+    expect([text(false), text(true)].map((one) => / → :\d+\n/.test(one))).toEqual([false, true]);
     expect(text(false)).toContain("full chain: npx splitbrain explain 'my repro.json' --full");
     expect([text(false), text(true)].map((one) => one.includes('causal chain'))).toEqual([false, true]);
   });
@@ -232,7 +233,7 @@ it('tells the README’s stale read with its partition, one line for each electi
   const says = keySteps.map((link) => link.says);
   expect(says).toContainEqual(expect.stringContaining('partition {n1} | {n2 n3} until 0.800 s'));
   expect(says).toContainEqual(
-    expect.stringMatching(/^n2 → n1 .*lost \(partition\); arriving at 0\.\d+ s, it would have changed role$/),
+    expect.stringMatching(/^n2 → n1 .*lost \(partition\); n1 uses its old role at 0\.\d+ s$/),
   );
   expect(says[0]).toMatch(/^n1: timer election fires; after \d routine messages, became leader \(term 1\)$/);
   expect(says.join()).not.toContain('timerResetAt');

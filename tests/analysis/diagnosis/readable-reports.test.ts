@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { clientsInWords } from '../../../analysis/diagnosis/explain/clients-in-words.js';
 import { falseClaimsIn } from '../../../bench/explanations/claims.js';
 import { keyFindingsOf } from '../../../analysis/diagnosis/explain/chain.js';
 import { makeRepro, neededParts, tryRepro, type Repro } from '../../../analysis/diagnosis/index.js';
@@ -116,4 +117,8 @@ it.each([
   const plan = { nodes: 3, until: ms(1000), clients: { count: 1, operations: [], ...settings } };
   const needed = await neededParts({ ...repro, plan }, failing.cause!, host);
   expect(needed.settings).toEqual([sentence]);
+});
+
+it('gives no number for the nodes that clients may ask, because shrinking may have removed some', () => {
+  expect(clientsInWords({ target: { nodes: { random: 4 } } })).toBe('requests go to any running node');
 });

@@ -136,6 +136,13 @@ describe('the advice for a gap', () => {
     expect(adviceFor({ clients }, reach, 'run')).toContain('clients.target');
     expect(adviceFor({ clients: { ...clients, target: 'random' } }, reach, 'run')).toBe('none');
   });
+
+  it('leaves it to a campaign to ask the other servers, if the clients follow a leader', () => {
+    const reach = reachWith({}, { answeringServers: 1 });
+    const clients = { count: 2, operations: [{ request: 'read' }], target: 'leader' as const };
+    expect(adviceFor({ clients }, reach, 'run')).toBe('use fuzz');
+    expect(adviceFor({ clients }, reach, 'campaign')).toContain('clients.target');
+  });
 });
 
 describe('the checks of a short report', () => {

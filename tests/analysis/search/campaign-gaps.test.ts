@@ -12,8 +12,11 @@ it.each<[FaultFamily, number, boolean]>([
 ])('for a drawn %s fault that missed all %i nodes, the advice to add nodes is %s', (family, servers, isAdvised) => {
   const reach = { runs: 4, possible: { faults: [family] }, done: {}, scale: { servers } };
   const faults = { own: [], swarm: { [family]: { planned: 3, struck: 0 } } };
-  const { shown } = mainGaps({ notChecked: campaignGaps({ ...NO_RUNS, runs: 4, reach, faults }, []) }, 'campaign');
+  const notChecked = campaignGaps({ ...NO_RUNS, runs: 4, reach, faults }, []);
+  const { shown } = mainGaps({ notChecked, reach }, 'campaign');
   const text = shown.map(({ reason }) => reason).join('\n');
   expect(text.includes('add nodes')).toBe(isAdvised);
-  expect(text).toMatch(/drawn.*run more seeds/);
+  expect(text).toContain(`no ${family} fault was injected (run more seeds)`);
+  // Without that advice, the reason would only repeat the line above.
+  expect(text.includes('every planned')).toBe(isAdvised);
 });

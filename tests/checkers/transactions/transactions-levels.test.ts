@@ -213,7 +213,8 @@ describe('the text report', () => {
         '    T0  p0  append x 1',
         '      ↓ wr      T2 read x = [1] with T0’s append of 1',
         '    back to T2, which would have to precede itself',
-        '  strongest not ruled out: parallel-snapshot-isolation, causal, strong-read-committed',
+        '  strongest levels with no violation found: parallel-snapshot-isolation, causal, strong-read-committed',
+        '  strong-read-committed means read committed, respecting real-time order',
         '  ruled out: repeatable-read, snapshot-isolation and all stronger levels',
       ].join('\n'),
     );

@@ -127,7 +127,7 @@ describe('a result', () => {
     const why = (scenario) => reasonFor(run(scenario), 'changes of membership');
     expect(why(changing({ faults: [change('1s', 'add', 'n4')] }))).toBeNull();
     expect(why(changing({ faults: [change('1s', 'add', 'n1')] }))).toContain('none took effect');
-    expect(why(changing())).toContain('the operator requested none');
+    expect(why(changing())).toContain('none was requested');
     expect(why(withPosition(() => null))).toContain('no node declared its voters');
   });
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { notCheckedIn } from '../../../harness/check/coverage.js';
-import { defineScenario, runScenario } from '../../../harness/index.js';
+import { defineScenario, runScenario, type RunOptions } from '../../../harness/index.js';
 import { probe } from '../../engine/probe.js';
 
 /** A register that never syncs. */
@@ -13,7 +13,7 @@ const protocol = probe({
   },
 });
 
-function limitsWith(more: object): string[] {
+function limitsWith(more: object, options: Partial<RunOptions> = {}): string[] {
   const scenario = defineScenario({
     protocol,
     name: 'limits',
@@ -27,7 +27,7 @@ function limitsWith(more: object): string[] {
     ],
     ...more,
   });
-  return notCheckedIn(runScenario(scenario, { seed: '1' }).coverage).map(({ check }) => check);
+  return notCheckedIn(runScenario(scenario, { seed: '1', ...options }).coverage).map(({ check }) => check);
 }
 
 it('a run lists the reasons why its crash could not show a lost write', () => {
@@ -35,4 +35,13 @@ it('a run lists the reasons why its crash could not show a lost write', () => {
   expect(limitsWith({})).toEqual([]);
   expect(limitsWith({ faults: crash('100ms') })).toEqual(['missing syncs']);
   expect(limitsWith({ faults: crash('500ms'), disk: {} })).toEqual(['lost writes']);
+});
+
+it("a fuzzer's run without a read after the crash is no gap if the scenario's clients outlast that crash", () => {
+  const faults = [{ do: 'crash', target: 'n1', at: '500ms', for: '1ms' }];
+  const added = { faults: [{ do: 'crash', target: 'n1', at: 400_000 }] } as const;
+  const limitsWithClientsUntil = (stop: string): string[] =>
+    limitsWith({ faults, disk: {}, script: [], clients: { count: 1, operations: [{ request: 'read' }], stop } }, added);
+  expect(limitsWithClientsUntil('900ms')).not.toContain('lost writes');
+  expect(limitsWithClientsUntil('300ms')).toContain('lost writes');
 });

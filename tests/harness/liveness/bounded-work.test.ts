@@ -37,6 +37,6 @@ it('lists a subject as undecided if the budget ends first', () => {
   });
   const { coverage } = run(flood, { nodes: 1, faults: [restartOf('n1')] });
   expect(coverage.find(({ check }) => check === 'recovery of some requests')?.reason).toMatch(
-    /^write .*; the continuation could not tell late from stuck$/,
+    /^write .*; the simulation stopped too soon to tell late from stuck$/,
   );
 });

@@ -339,7 +339,9 @@ describe('check with a transactional history', () => {
   it('checks all isolation levels, with minimal evidence for each violation', async () => {
     const { status, stdout } = await check('skew.edn', '-c', 'all');
     expect(status).toBe(1);
-    expect(stdout).toMatch(/^✗ strongest not ruled out: strong-snapshot-isolation {3}2 transactions, list-append\n/);
+    expect(stdout).toMatch(
+      /^✗ strongest level with no violation found: strong-snapshot-isolation {3}2 transactions, list-append\n/,
+    );
     expect(stdout).toMatch(/\n {2}✗ serializable +implies repeatable-read, which is violated\n/);
     expect(stdout).toMatch(/\n {2}✓ causal +follows from strong-snapshot-isolation/);
     expect(stdout).toMatch(/\n {2}✗ repeatable-read +G2-item, write skew {3}SQL: write skew \(A5B\), phantom \(P3\)\n/);
@@ -356,7 +358,7 @@ describe('check with a transactional history', () => {
   it('draws its evidence', async () => {
     expect((await check('skew.edn', '-c', 'all', '--html', 'skew.html', '--svg', 'skew.svg')).status).toBe(1);
     const picture = readFileSync(place.path('skew.svg'), 'utf8');
-    expect(picture).toContain('strongest not ruled out: strong-snapshot-isolation');
+    expect(picture).toContain('strongest level with no violation found: strong-snapshot-isolation');
     expect(picture).toContain('G2-item, write skew, SQL: write skew (A5B), phantom (P3)');
     // Expect one bar per transaction, and a labelled arrow in each direction.
     expect(picture.match(/marker-end/g)).toHaveLength(2);

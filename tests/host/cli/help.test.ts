@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { makeProgram } from '../../../host/cli/main.js';
 import { terminalOf } from '../../../host/cli/terminal.js';
 import { WorkerPool } from '../../../host/workers/pool/pool.js';
+import { privateWordsIn } from '../../private-words.js';
 
 /** The number of options that a reader can take in at a glance. */
 const COMMON_MAX = 8;
@@ -32,6 +33,8 @@ describe.each(program.commands.map((command) => [command.name(), command] as con
     const all = ['--help', ...command.options.map(({ long }) => long!)];
     expect(groups.flatMap(({ flags }) => flags).sort()).toEqual(all.sort());
   });
+
+  it('uses no private word', () => expect(privateWordsIn(command.helpInformation())).toEqual([]));
 });
 
 it('run --help shows --seed before --trace-level', () => {

@@ -1,5 +1,9 @@
+import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { fuzzScreen } from '../../../analysis/report/text/fuzz-screen.js';
+import type { Terminal } from '../../../analysis/report/text/terminal.js';
 import { catalogue } from '../../../scenarios/index.js';
+import { privateWordsIn } from '../../private-words.js';
 import { Workplace } from './workplace.js';
 
 let place: Workplace;
@@ -73,6 +77,7 @@ describe('terminal output', () => {
     expect(brief.length).toBeLessThanOrEqual(12);
     expect(brief.join('\n')).toMatch(/and \d+ more; --full lists all/);
     expect(brief.join('\n')).not.toContain(minorGap);
+    expect(privateWordsIn(brief.join('\n'))).toEqual([]);
     expect((await place.run([...line.split(' '), '--full'])).stdout).toContain(minorGap);
   });
   it('for the full list has one entry for each protocol, with the core ones first', async () => {
@@ -97,5 +102,38 @@ describe('terminal output', () => {
       'until=1s',
     ]);
     expect(stdout).toContain('no failures in 2 runs: too few to estimate a failure rate');
+  });
+  it('for a campaign calls the entries that its failure rate leaves out by their names on the screen', async () => {
+    const { stdout } = await place.run('fuzz raft/happy-path --runs 1 --workers 1 --set until=1s --json'.split(' '));
+    const stall = { kind: 'stall', cause: 'stuck', message: 'no answer', runs: 1, first: '1' };
+    const terminal = { columns: 200, paint: (_: unknown, text: string) => text } as Terminal;
+    const screenWith = (...warnings: object[]): string =>
+      fuzzScreen({ ...JSON.parse(stdout), failingAtMost: 0.5, warnings }, terminal);
+    expect(screenWith()).toMatch(/confidence$/);
+    expect(screenWith(stall)).toMatch(/1 warning[^]*not counting the warning above$/);
+    expect(screenWith({ ...stall, isQuestion: true })).toMatch(/ question [^]*not counting the question above$/);
+  });
+});
+
+describe('an unedited starter', () => {
+  /** Asks for an edit. A report may still name the next command, as in `(use fuzz)`. */
+  const ADVICE = /[(;:,] ?(?:add|set|give|declare|raise|allow|list|vary|let)\b.*|^ {2}(?:next|note|question) .*/gm;
+
+  it.each([
+    ['register', 'new register', 'fuzz register --runs 20 --workers 1'],
+    ['library', 'new library log', 'run log'],
+    ['document', 'new library notes --document', 'run notes'],
+    ['fork', 'new my-paxos --from paxos', 'fuzz my-paxos --runs 2 --workers 1'],
+  ])('passes without advice: %s', async (_, create, test) => {
+    await place.run(create.split(' '));
+    const { status, stdout } = await place.run(test.split(' '));
+    expect([status, stdout.match(ADVICE), privateWordsIn(stdout)]).toEqual([0, null, []]);
+  });
+
+  it('of a fork gets advice once its scenario has a setting of its own', async () => {
+    await place.run(['new', 'short-paxos', '--from', 'paxos']);
+    const file = 'short-paxos/scenario.ts';
+    place.write(file, readFileSync(place.path(file), 'utf8').replace('  name:', "  until: '2s',\n  name:"));
+    expect((await place.run(['fuzz', file, '--runs', '2', '--workers', '1'])).stdout).toMatch(ADVICE);
   });
 });

@@ -45,7 +45,7 @@ describe('zoo', () => {
     expect(stdout).toMatch(
       /relays-smaller +1 of 1 +1 +\d+\.\d s +0 +lcr\/stormy +1\n +n\d .* considers itself the leader/,
     );
-    expect(stdout).toContain('1 of 1 planted bug found in storms');
+    expect(stdout).toContain('1 of 1 planted bug found in stress scenarios');
     expect((await place.run([...line, '--markdown'])).stdout).toMatch(
       /^\| lcr \| `relays-smaller` \| 1 of 1 \| 1 \| `lcr\/stormy` \| n\d /m,
     );

@@ -81,24 +81,30 @@ function deliveryNotes(step: RecordedStep, history: StepHistory): string[] {
   ];
 }
 
-/** Describes a message that did not arrive, or not in time, with the locations that it would have changed. */
+/** Describes a message that did not arrive, or not in time, with the step at which its receiver lacked it. */
 export function missedLink({ send, effect }: MissedMessage, history: StepHistory): ChainLink {
   const [drop] = history.caused(send.id, 'drop');
-  const [arrival] = history.caused(send.id, 'deliver');
-  const late = arrival === undefined ? 'still in flight' : `arrives ${roughly(arrival.time - send.time)} later`;
-  const fate = drop === undefined ? late : lossInWords(drop);
-  const says = `${messageInWords(send.name!, send.body, { length: FIELDS_LENGTH })}, ${fate}${effectInWords(effect)}`;
+  const fate = fateInWords(send, staleReadInWords(send.peer!, effect), history);
+  const says = `${messageInWords(send.name!, send.body, { length: FIELDS_LENGTH })}, ${fate}`;
   const message = { from: [send.node!], says, ...(drop && { isLost: true }) };
   return linkOf({ event: send.id, time: send.time, at: [send.peer!], message, did: '' });
 }
 
-function effectInWords(effect: MissedMessage['effect']): string {
-  if (effect === undefined) return '';
+function fateInWords(send: TraceEvent, staleRead: string | undefined, history: StepHistory): string {
+  const [drop] = history.caused(send.id, 'drop');
+  if (drop !== undefined) return staleRead === undefined ? lossInWords(drop) : `${lossInWords(drop)}; ${staleRead}`;
+  if (staleRead !== undefined) return `still in flight when ${staleRead}`;
+  const [arrival] = history.caused(send.id, 'deliver');
+  return arrival === undefined ? 'still in flight' : `arrives ${roughly(arrival.time - send.time)} later`;
+}
+
+/** Describes the step that read the fields which the message would have changed. */
+function staleReadInWords(receiver: string, effect: MissedMessage['effect']): string | undefined {
+  if (effect === undefined) return undefined;
   const changed = effect.paths.filter((path) => !isTimestamp(path)).map((path) => String(path[1]));
   const fields = [...new Set(changed)].slice(0, CHANGED_FIELDS_MAX);
-  return fields.length === 0
-    ? ''
-    : `; arriving at ${formatSeconds(effect.time)}, it would have changed ${fields.join(' and ')}`;
+  if (fields.length === 0) return undefined;
+  return `${receiver} uses its old ${fields.join(' and ')} at ${formatSeconds(effect.time)}`;
 }
 
 function isLie({ msg }: TraceEvent, { trace }: StepHistory): boolean {

@@ -49,7 +49,7 @@ export function obstacleTo(claim: Claim, scenario: Scenario): string | undefined
   if (experimentsOf(scenario) !== undefined)
     return OF_SELF_MODEL.includes(claim.setting) ? undefined : 'model: self injects only crash and link faults';
   if (claim.kind === 'strategy') return strategyNamed(claim.name).obstacle?.(scenario);
-  if (!addsFaults(scenario)) return 'the strategy as-written adds no fault';
+  if (!addsFaults(scenario)) return 'swarm.strategies is as-written, which adds no fault';
   if (scenario.swarm?.faultsMax === 0) return 'swarm.faultsMax is 0';
   switch (claim.kind) {
     case 'assumption':
@@ -91,9 +91,7 @@ function whyNoOutage(scenario: Scenario): string | undefined {
   const { among, countMax } = victimsOf(scenario);
   if (countMax === 0) return 'no node may stay down';
   const isOnlyGateway = among?.length === 1 && gateways?.length === 1 && among[0] === gateways[0];
-  return isOnlyGateway
-    ? `all clients are tied to ${among[0]} (set clients.target to random, or add clients)`
-    : undefined;
+  return isOnlyGateway ? `the clients use only ${among[0]} (set clients.target to random, or add clients)` : undefined;
 }
 
 function whyNotDrawn(scenario: Scenario, name: FaultKindName): string | undefined {
@@ -105,7 +103,8 @@ function whyNotDrawn(scenario: Scenario, name: FaultKindName): string | undefine
 
 function whyNoEnding(scenario: Scenario, ending: EndingName): string | undefined {
   const { whyNoWalk, hasEndings } = descriptionOf(scenario);
-  if (whyNoWalk !== null) return `only a walk has an ending, and ${whyNoWalk}`;
+  if (whyNoWalk !== null)
+    return `it ends a long sequence of overlapping faults, which this scenario does not get: ${whyNoWalk}`;
   if (!hasEndings) return 'without clients or a final check, nothing shows a recovery';
   switch (ending) {
     case 'heal':

@@ -34,7 +34,7 @@ const CHECK_STEPS_MAX = 20_000;
 /** A disk that is still busy after this many events is left to finish during later steps. */
 const SYNC_EVENTS_MAX = 8;
 const TICKS_MAX = 40;
-const TOO_SHORT = 'the schedules of phases were too short to decide it';
+const TOO_SHORT = 'the runs in which the fuzzer orders each event were too short to decide it';
 
 /**
  * One run on a stage, and the steps that it has taken. Time passes on all nodes alike, and every timer fires when it is

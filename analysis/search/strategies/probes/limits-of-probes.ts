@@ -15,6 +15,9 @@ export function limitsOfProbes(context: SearchContext): NotChecked[] {
   if (delay !== undefined)
     limits.push({ check: 'long outages', reason: `none outlasts a timer of ${formatDuration(delay)}${advice}` });
   if (points.length >= POINTS_MAX)
-    limits.push({ check: 'faults at every label', reason: `they are aimed at only ${POINTS_MAX} labels and marks` });
+    limits.push({
+      check: 'faults at every kind of event',
+      reason: `the fuzzer times its faults to only ${POINTS_MAX} message types and marks`,
+    });
   return limits;
 }

@@ -107,7 +107,8 @@ export function endingsCoverage(scenario: Scenario): CheckCoverage[] {
   const omitted = LASTING_PARTITIONS.filter((ending) => !asked.includes(ending));
   const couldHaveThem = progress !== undefined && nodesOf(scenario).length >= FEW_NODES && hasEndings;
   if (!couldHaveThem || whyNoWalk !== null) return [];
-  const partitions = optional('lasting partitions', `swarm.endings does not list ${omitted.join(' or ')}`);
+  const kinds = omitted.map((ending) => (ending === 'deaf' ? 'one-way' : 'partial')).join(' or ');
+  const partitions = optional('lasting partitions', `the fuzzer healed every ${kinds} partition; see swarm.endings`);
   return [...(omitted.length > 0 ? [partitions] : []), REFUSING_NODE];
 }
 
@@ -117,6 +118,6 @@ function sparedNodes(context: SearchContext): NotChecked[] {
   // Other strategies may take such a node away, and the judge then gives the same line.
   if (descriptionOf(context.scenario).mayHaveDuties)
     return needed.map((node) => lostDutyNotice(context.scenario, [node]));
-  const reason = untriedOutages(context.scenario, needed, 'because no other node took over in a profiling run');
+  const reason = untriedOutages(context.scenario, needed, 'because no other node seems able to take over');
   return [{ check: NO_OUTAGES, reason }];
 }

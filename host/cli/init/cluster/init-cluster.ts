@@ -86,7 +86,7 @@ async function writeCluster(
   const clientText = starter.text(ports);
   const { unknown, closed } = unansweredAddresses(draft, trial);
   if (closed.length > 0)
-    draft.notes.push(`Nodes connect to ports that their peers never opened in the trial: ${closed.join(', ')}.`);
+    draft.notes.push(`Nodes connect to ports that their peers never opened in a test run: ${closed.join(', ')}.`);
   draft.notes.push(...inputNote(trial));
   const notChecked = new Map([
     ...inputTask(trial),
@@ -233,7 +233,7 @@ function reportOf(
     served: [...start.requests].flatMap(([name, error]) => (error === null ? name : [])),
     failed: [],
     obstacles: obstaclesIn(trial),
-    notes: violation === undefined ? [] : [`The trial fails a check: ${violation}`],
+    notes: violation === undefined ? [] : [`A test run fails a check: ${violation}`],
     cluster: { nodes: [...start.programs], roles: [...roles], toDo: toDosIn(text, finishedToDos) },
   };
 }

@@ -116,7 +116,7 @@ export function rulesFromLines(printed: readonly PrintedLine[], peers: readonly 
   const matches = Object.entries(patterns).map(([name, pattern]) => {
     const matching = printed.filter(({ text }) => new RegExp(pattern).test(text));
     const { node, text } = matching[0]!;
-    return `logs.${name} matches ${matching.length} of the trial's lines, such as ${JSON.stringify(shorten(text, EXAMPLE_CHARS_MAX))} of ${node}`;
+    return `logs.${name} matches ${matching.length} of the lines in a test run, such as ${JSON.stringify(shorten(text, EXAMPLE_CHARS_MAX))} of ${node}`;
   });
   const logs = { ...(Object.keys(roles).length > 0 && { roles }), ...(leader && { leader }) };
   return {

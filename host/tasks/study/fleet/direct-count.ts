@@ -58,7 +58,7 @@ export async function countPlacements(
       ...countUnobserved(deployment, placements.length + 1, members, sets),
     });
     if (done % PLACEMENTS_PER_TURN !== 0) continue;
-    progress({ stage: 'study', done, total, text: `${done} of ${total} placements counted` });
+    progress({ stage: 'study', done, total, text: `${done} of ${total} placements evaluated` });
     await setImmediate();
   }
   const longestCut = longestCutOf(deployment);

@@ -195,7 +195,7 @@ function notesOn(prepared: Tested): string[] {
       deployment.fleet.links !== undefined &&
       'the seeds vary which site gets which node, unless trace.nodes lists the sites',
     whyNotCounted !== null &&
-      `${name} has no direct count, because ${whyNotCounted}; its uptime rests on the runs alone`,
+      `${name} has no uptime calculated from the trace, because ${whyNotCounted}; its uptime rests on the runs alone`,
     whyNotCounted === null &&
       traits?.placesKeys === true &&
       `${name} places keys, so its quorum and uptime are means over the keys`,
@@ -221,7 +221,7 @@ function quorumNotes(name: string, rule: QuorumRule | undefined): string[] {
   if (sizes.length > 0) notes.push(`${name} has quorums of ${sizes.join(' and ')}, and its uptime needs all of them`);
   if (rule.election > rule.smallest)
     notes.push(
-      `${name} needs ${rule.election} nodes for an election, which the count lets each of them win equally often`,
+      `${name} needs ${rule.election} nodes for an election, which the calculated uptime lets each of them win equally often`,
     );
   return notes;
 }

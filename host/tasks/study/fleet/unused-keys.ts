@@ -38,7 +38,7 @@ const RULES: readonly KeyRule[] = [
     isUsed: ({ geography }) => geography?.file === undefined,
   },
   {
-    note: '`until` has no effect on the direct count: to shorten the trace, set trace.for',
+    note: '`until` has no effect on the calculated uptime: to shorten the trace, set trace.for',
     isGiven: ({ runSettings }) => 'until' in runSettings,
     isUsed: () => false,
   },

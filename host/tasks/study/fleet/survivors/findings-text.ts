@@ -10,8 +10,8 @@ export function findingsNote(name: string, findings: QuorumFindings): string {
   const agrees = shortfalls.length + excesses.length + unclear.length === 0;
   if (isDeclared && agrees) return `the quorums that ${name} declares held in a test of ${test}`;
   if (isDeclared)
-    return `the quorums that ${name} declares did not hold, so the count uses the service seen with ${test}`;
-  return `${name} declares no quorum, so the count uses the service seen with ${test}${agrees ? ': that of a majority' : ''}`;
+    return `the quorums that ${name} declares did not hold, so the calculated uptime uses the service seen with ${test}`;
+  return `${name} declares no quorum, so the calculated uptime uses the service seen with ${test}${agrees ? ': that of a majority' : ''}`;
 }
 
 export function shortfallText({ isDeclared, shortfalls, tried }: QuorumFindings): string | null {
@@ -30,7 +30,7 @@ export function doubtText({ unclear, tried }: QuorumFindings): string | null {
   const [first] = unclear;
   if (tried === 0) return 'a run without faults served nothing, so it is unknown which sets of survivors can serve';
   if (first === undefined) return null;
-  return `two trials disagreed, or one ended early, in ${unclear.length} of ${triedText(tried)}, such as with ${first.join(', ')} down`;
+  return `two test runs disagreed, or one ended early, in ${unclear.length} of ${triedText(tried)}, such as with ${first.join(', ')} down`;
 }
 
 export function startText({ neededToStart }: QuorumFindings): string | null {

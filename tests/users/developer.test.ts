@@ -20,5 +20,5 @@ it('a developer finds a stale read in a new protocol, replays it, and confirms t
   place.write('store/protocol.ts', correct);
   // This process would keep the code from before the edit. Half of the runs are seeds, and a ✓ needs 20 of those.
   const fixed = place.spawn(['replay', '--runs', '44', '--workers', '1']);
-  expect(fixed).toMatchObject({ status: 0, stdout: expect.stringContaining('✓') });
+  expect(fixed).toMatchObject({ status: 0, stdout: expect.stringMatching(/^✓[^]*keep as a test: .* --to test .*\n$/) });
 });

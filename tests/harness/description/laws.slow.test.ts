@@ -94,7 +94,7 @@ describe('a harmless addition', () => {
 
   function isReported(kind, gaps, strategy) {
     if (kind.startsWith('outage')) return gaps.includes('permanent outages');
-    if (kind.startsWith('load') && gaps.includes(`the loads of ${strategy.name}`)) return true;
+    if (kind.startsWith('load') && strategy.name === 'dense' && gaps.includes('bursts of requests')) return true;
     return gaps.includes('other loads') || (kind === 'longer run' && gaps.includes('longer outages'));
   }
 

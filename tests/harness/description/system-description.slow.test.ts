@@ -135,7 +135,7 @@ describe('permanent outages of named nodes', () => {
 
 describe('the short report', () => {
   it.each([
-    ['overlapping faults (the walk)', { swarm: { faultsMax: 3 } }, 'swarm.faultsMax'],
+    ['a long sequence of overlapping faults', { swarm: { faultsMax: 3 } }, 'swarm.faultsMax'],
     ['permanent outages', { faults: [{ do: 'crash', target: 'n1', at: '1s' }] }, 'own lasting faults'],
     ['permanent outages', { nodes: 2 }, 'fewer than three nodes'],
   ])('says why it lacks %s with %j', (check, fields, reason) => {

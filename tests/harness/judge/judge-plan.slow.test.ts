@@ -34,7 +34,7 @@ const CASES = [
     added: { faults: [RESTART], clients: { opening: { until: seconds(1), extraClients: 15 } } },
   },
   {
-    limit: 'the time limit of progress for clients of a deaf node',
+    limit: 'the time limit of progress for clients of a node that cannot receive',
     scenario: needsPeer(),
     added: {
       faults: [RESTART, { do: 'partition', shape: { from: { not: 'n2' }, to: 'n2' }, at: ms(300) }],

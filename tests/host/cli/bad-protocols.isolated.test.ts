@@ -123,17 +123,17 @@ describe('misbehaving protocols', () => {
     [
       'state outside the node',
       { outside: 'let n = 0;', onMessage: 'node.durable.seen = ++n;' },
-      /two runs in direct mode diverge at event \d+/,
+      /two runs of one seed diverge at event \d+/,
     ],
     [
       'state outside the node that no event shows',
       { outside: 'let n = 0;', onMessage: 'node.volatile.hidden = ++n;' },
-      /two runs in direct mode: the events are identical, but n\d ends with volatile\.hidden = \d+ versus \d+/,
+      /two runs of one seed: the events are identical, but n\d ends with volatile\.hidden = \d+ versus \d+/,
     ],
     [
       'inherited properties, which are lost in a copy',
       { onMessage: 'if (message.value.n < 3) node.send(from, { type: "Ping", value: Object.create({ n: 9 }) });' },
-      /recorded mode diverge at event \d+: .*n\d's message must be plain data, but contains an object with a custom prototype at value/,
+      /recording of states diverge at event \d+: .*n\d's message must be plain data, but contains an object with a custom prototype at value/,
     ],
   ])('are caught by verify: %s', async (_, change, message) => {
     expect(await outcome(change, ['verify', '--seeds', '1'])).toEqual([1, expect.stringMatching(message)]);

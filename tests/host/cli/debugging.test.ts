@@ -60,7 +60,7 @@ it('a verdict that depends on the execution mode is explained', async () => {
   });
   const { violations, notes } = await reportOf(noticesDrafts, ...recorded);
   expect(violations[0]!.message).toMatch(/a draft/);
-  expect(notes[0]).toMatch(/In direct mode, the default, the run differs and its verdict is ok\./);
+  expect(notes[0]).toMatch(/Without that recording, the run differs and its verdict is ok\./);
   const fixed = toyScenario({ onMessage: 'structuredClone(node.durable);' });
   expect(await reportOf(fixed, ...recorded)).toMatchObject({ verdict: 'ok', notes: [] });
 });

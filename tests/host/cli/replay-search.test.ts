@@ -147,12 +147,12 @@ describe('a property that was not checked', () => {
 });
 
 describe('after a fix', () => {
-  it('the result says what was tried, beside what the finding took', async () => {
+  it('the result says what was tried, and not how the failure was found', async () => {
     writeRepro({ origin: { seed: '2', strategy: 'dense', runs: 2 } });
     const { status, text } = await textOf(`replay repro.json ${FIX} --runs 41`);
     expect(status).toBe(0);
-    expect(text).toMatch(/✓ the failure is gone: .* 20 mutated repros and 20 seeds first found after 2 seeds/);
-    expect(text).toContain('by random fault injection (the fuzzer\'s strategy "dense")');
+    expect(text).toMatch(/✓ the failure is gone: .* 20 mutated repros and 20 seeds/);
+    expect(text).not.toMatch(/first found|dense/);
   });
 
   it('a search that is short for its bug does not say "gone", and the command that it names does', async () => {

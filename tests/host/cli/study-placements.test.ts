@@ -63,7 +63,7 @@ it('replicas are placed at random by default, and each of a few placements is co
   const exact = expect.closeTo((10 / 220) * 11 * 3_600);
   expect(secondsOf(result, 'counted downtime')).toEqual({ mean: exact, low: exact, high: exact });
   expect(figureText('metric-downtime')).toContain('The period is 30 d.');
-  expect((await place.run(['study', 'x.yaml'])).stdout).toContain('all 220 placements counted (their mean is exact)');
+  expect((await place.run(['study', 'x.yaml'])).stdout).toContain('all 220 placements evaluated (their mean is exact)');
 });
 
 it('every order of the machines is counted if it decides their keys, and the row names its replicas', async () => {

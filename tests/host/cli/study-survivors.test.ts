@@ -74,7 +74,11 @@ it.each([
   { faultModel: DECLARED, keys: ', means: partition', says: 'declares held in a test of 14 sets' },
   { faultModel: '{ quorum: () => 2 }', keys: '', says: 'a declared quorum was not enough in 6 of 14 sets' },
   { faultModel: '{ isQuorum: () => false }', keys: '', says: 'requests were served without the declared quorum' },
-  { faultModel: '{}', keys: ', means: pause', says: 'declares no quorum, so the count uses the service seen' },
+  {
+    faultModel: '{}',
+    keys: ', means: pause',
+    says: 'declares no quorum, so the calculated uptime uses the service seen',
+  },
 ])('a grid gets its exact uptime, and the study says: $says ($keys)', async ({ faultModel, keys, says }) => {
   const result = await studyOf(storeWith(GRID, faultModel), 4, PAIR, `fleetSize: 8${keys}`);
   expectInterval(result, 'uptime', uptimeIfLostBy(6), 2);
@@ -167,7 +171,7 @@ it('without a count, the interval allows for an outage whenever a member is down
     'trace: { file: t.csv, nodes: 3 }\nplacement: random\nprotocols: [{ protocol: quorum, options: { r: 1, w: 3 } }]\n' +
       'clients: { operations: [{ request: write, args: { key: x, value: $unique } }] }\nseeds: 2',
   );
-  expect(textOf(result)).toContain('has no direct count');
+  expect(textOf(result)).toContain('has no uptime calculated from the trace');
   expectInterval(result, 'uptime', 100 - (3 / 20) * 50, 10);
 });
 

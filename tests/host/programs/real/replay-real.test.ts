@@ -216,7 +216,7 @@ describe('replay --real', () => {
     expect(stdout).toContain('? test   inconclusive');
     for (const what of [/disk.*full/, /the clock drift of app/, /the loss of unsynced writes on app/])
       expect(stdout).toMatch(what);
-    expect(stdout).toContain('fault 4 (crash): a signal cannot be aimed between two system calls');
+    expect(stdout).toContain('fault 4 (crash): a signal cannot be timed to arrive between two system calls');
     expect(status).toBe(3);
   });
 

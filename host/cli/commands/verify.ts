@@ -29,7 +29,7 @@ export function addVerify(program: Command, context: CommandContext, done: (code
     .command('verify')
     .summary('detect nondeterminism in protocol code')
     .description(
-      'Runs a scenario three times (twice as usual, and once while recording every state), and treats any use of the real clock or of ambient randomness as an error. Your own handlers also run with a new instance of their modules for each node and restart, which reveals state outside the nodes. Prints the digest if the runs are identical, and otherwise the first event that differs.',
+      'Runs a scenario three times (twice as usual, and once while recording every state), and fails if a run depends on the real clock or on ambient randomness. Your own handlers also run with a new instance of their modules for each node and restart, which reveals state outside the nodes. Prints the digest if the runs are identical, and otherwise the first event that differs.',
     )
     .argument('<scenario>', SCENARIO_HELP)
     .option('-s, --seed <seed>', 'first seed', seedOption, '1')

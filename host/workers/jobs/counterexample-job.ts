@@ -2,6 +2,7 @@ import { confirm, startingRepro, type Confirmation } from '../../../analysis/sea
 import type { LoadScenario } from '../../input/loading/load.js';
 import { loadOnce } from '../../input/loading/loaded-scenarios.js';
 import type { Job } from '../pool/jobs.js';
+import { silently } from './execution-mode-note.js';
 import type { Bounds } from '../../../analysis/search/explore/model/limits/bounds.js';
 
 /** Turns a counterexample from exploration into a repro. The source must have all its bounds resolved. */
@@ -12,5 +13,5 @@ export async function executeCounterexample(
   const { target, settings, bug, from } = source;
   const scenario = await loadOnce(target, settings, load);
   const start = from ?? { repro: startingRepro(scenario, settings, bug) };
-  return confirm(scenario, { counterexample, bounds: source.bounds as Bounds, ...start });
+  return silently(() => confirm(scenario, { counterexample, bounds: source.bounds as Bounds, ...start }));
 }

@@ -52,6 +52,11 @@ describe('console.log', () => {
     expect(stderr).toBe('');
   });
 
+  it('prints nothing while an exploration confirms its counterexample', () => {
+    const { status, stderr } = place.spawn(['explore', store(true, '', ON_WRITE + 'assert.fail();'), '--workers', '1']);
+    expect([status, stderr]).toEqual([1, '']);
+  });
+
   it('shows the lines of a session before and after its sleep at their own times', async () => {
     const { story } = await reportOf(store(false, ON_READ));
     const [got, woke] = story.filter(({ node }) => node === 'c1');

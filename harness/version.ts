@@ -1,2 +1,2 @@
 /** The package version. A test checks that it matches package.json. */
-export const VERSION = '2.0.0';
+export const VERSION = '3.0.0';

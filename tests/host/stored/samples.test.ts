@@ -59,3 +59,16 @@ it('a trace of release 2.0 replays to its violation', async () => {
   const { status, stdout } = await place.run(['replay', golden('release-2.0/trace.jsonl'), '--json']);
   expect([status, JSON.parse(stdout).same]).toEqual([1, true]);
 });
+
+it.each([
+  ['replay', 'raft-repro.json', 1, { failure: 'there' }],
+  ['replay', 'reached-mark.jsonl', 0, { same: true }],
+  ['replay', 'missing-violation.jsonl', 1, { same: true }],
+  ['merge', 'abd-generic.campaign', 0, { runs: 2 }],
+  ['study', 'study.yaml', 0, { verdict: 'ok' }],
+])('%s opens %s of release 3.0', async (command, name, expectedStatus, expected) => {
+  // A study writes its tables beside its file.
+  cpSync(golden('release-3.0'), place.path('3.0'), { recursive: true });
+  const { status, stdout } = await place.run([command, `3.0/${name}`, '--json']);
+  expect([status, JSON.parse(stdout)]).toMatchObject([expectedStatus, expected]);
+});

@@ -20,9 +20,13 @@ import { worlds } from '../worlds.js';
 
 const RUNS = 20 * SOAK;
 
+/** Without this key, each order of the ids is another state, and the search runs out of steps before its verdict. */
+const sortedIds = (ids: Set<string>): string => [...ids].sort().join();
+
 /** Returns the model without its monitors. The register monitor is built in, so it still applies. */
 function withoutMonitors(model: AnyModel): AnyModel {
-  return defineModel({ ...model, monitors: [], apart: false });
+  const unmonitored = { ...model, monitors: [], apart: false };
+  return defineModel(model.name === 'unique-ids' ? { ...unmonitored, identity: sortedIds } : unmonitored);
 }
 
 describe('one planted violation is found, by the monitor and by the search', () => {

@@ -5,7 +5,7 @@ import { startRegister } from '../../bench/peers/fake-timers/register.js';
 import { runSeeds, TIMER_PROGRAMS, type TimerProgram } from '../../bench/peers/fake-timers/run-seeds.js';
 import { MessageCounter } from '../../bench/peers/message-counter.js';
 import { ROWS, type Campaign } from '../../bench/peers/rows.js';
-import { NIGHTLY } from '../optional.js';
+import { NIGHTLY, sampled } from '../optional.js';
 
 const ignore = (): void => {};
 const rowsNamed = (...names: string[]) => ROWS.filter(({ name }) => names.includes(name));
@@ -65,10 +65,15 @@ describe('a program on fake timers', () => {
     return compare(contestants, [{ name: 'test', title: 'Test', campaign }], 1, ignore);
   }
 
-  it.each<Campaign>([
-    { workload: 'register', seeds: 100 },
-    { workload: 'quiet', seeds: 2 },
-  ])('delivers as many messages as splitbrain in $seeds seeds of $workload', async (campaign) => {
+  it.each<Campaign>(
+    sampled(
+      [
+        { workload: 'register', seeds: 100 },
+        { workload: 'quiet', seeds: 2 },
+      ],
+      { every: 2, from: 1 },
+    ),
+  )('delivers as many messages as splitbrain in $seeds seeds of $workload', async (campaign) => {
     await expect(compareWithOurs(TIMER_PROGRAMS[campaign.workload], campaign)).resolves.toHaveLength(1);
   });
 
@@ -76,7 +81,7 @@ describe('a program on fake timers', () => {
     await expect(compareWithOurs(TIMER_PROGRAMS.busy, { workload: 'busy', seeds: 10 })).resolves.toHaveLength(1);
   });
 
-  it('is rejected if its clients pause for 55 ms in place of 50', async () => {
+  it('is rejected if its clients pause for 55 ms in place of 50', NIGHTLY, async () => {
     const lazy: TimerProgram = { ...TIMER_PROGRAMS.register, start: (seed) => startRegister(seed, 3, 55) };
     await expect(compareWithOurs(lazy, { workload: 'register', seeds: 100 })).rejects.toThrow(
       'the tools did different work in 100 seeds of register',

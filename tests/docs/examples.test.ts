@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { newLibraryFiles } from '../../host/cli/templates/new-library.js';
 import { ONE_PROCESS } from '../host/api/vitest-flags.js';
 import { fencesOf, readTree, type Tree } from '../tidy/repository.js';
+import { NIGHTLY } from '../optional.js';
 import { examplesOf } from './examples.js';
 import { ReaderProject, type Outcome } from './reader-project.js';
 
@@ -88,7 +89,7 @@ describe('the instructions for readers', () => {
     expect([status, output]).toEqual([0, expect.stringMatching(/^✓ /)]);
   });
 
-  it('the tests of the tutorial and of `splitbrain new` pass', { timeout: TIMEOUT_MS }, () => {
+  it('the tests of the tutorial and of `splitbrain new` pass', { ...NIGHTLY, timeout: TIMEOUT_MS }, () => {
     const tests = examples.filter(({ path }) => path.endsWith('.test.ts')).map(({ path }) => path);
     expect(tests.length).toBeGreaterThan(0);
     const { status, output } = project.type(['npx vitest run my-register', ...tests, ...ONE_PROCESS].join(' '));
@@ -119,7 +120,7 @@ describe('the guide to libraries', { timeout: TIMEOUT_MS }, () => {
     expect(project.typeErrors(['adapter-types.ts']).get('adapter-types.ts')).toEqual([]);
   });
 
-  it('has a test that passes with the fixed library', () => {
+  it('has a test that passes with the fixed library', NIGHTLY, () => {
     const library = newLibraryFiles('my-raft')['raft.ts']!;
     project.write('my-raft/raft.ts', library.replace('this.persist(prevIndex)', 'await $&'));
     project.write(testFile, shown(testFile).replace('testScenario(scenario)', 'testScenario(scenario, { seeds: 10 })'));

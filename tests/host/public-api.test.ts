@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Progress } from '../../host/api/node.js';
+import { NIGHTLY } from '../optional.js';
 import { toyScenario, Workplace } from './cli/workplace.js';
 import { node } from './built.js';
 
@@ -95,7 +96,7 @@ it.each<[() => Promise<unknown>, string]>([
   });
 });
 
-it('the API prints nothing by default, and a program exits even if it never closes its pool', () => {
+it('the API prints nothing by default, and a program exits even if it never closes its pool', NIGHTLY, () => {
   mkdirSync(place.path('node_modules'));
   symlinkSync(fileURLToPath(new URL('../../', import.meta.url)), place.path('node_modules/splitbrain'));
   place.write('noisy.ts', toyScenario({ outside: `console.log('loaded');` }));

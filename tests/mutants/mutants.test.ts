@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'n
 import os from 'node:os';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { NIGHTLY } from '../optional.js';
 import type { Mutant } from './harness/mutant.js';
 
 const root = path.resolve(import.meta.dirname, '../..');
@@ -39,7 +40,7 @@ describe('the lists of mutants', () => {
 });
 
 describe('npm run mutants', { timeout: 300_000 }, () => {
-  it('reports surviving, stale and unloadable mutants and exits with status 1', () => {
+  it('reports surviving, stale and unloadable mutants and exits with status 1', NIGHTLY, () => {
     const lists = mkdtempSync(path.join(os.tmpdir(), 'splitbrain-lists-'));
     const file = 'visualizer/state/log-columns.ts';
     const tests = ['tests/visualizer/log-columns.test.ts'];

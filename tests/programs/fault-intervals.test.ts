@@ -5,6 +5,7 @@ import { FAULT_KIND_NAMES } from '../../engine/faults/fault.js';
 import { Simulation } from '../../engine/index.js';
 import { simulationConfig } from '../../harness/index.js';
 import { isModelled, LATENCY, mismatches, PERIOD, PERIODS, plans, UNTIL } from '../engine/faults/laws/interval-law.js';
+import { NIGHTLY } from '../optional.js';
 import { scenarioOf } from './programs.js';
 
 /** The program that corresponds to the protocol in `witness.ts`. */
@@ -27,7 +28,7 @@ if (require('node:os').hostname() === 'n1') setTimeout(tick, 10);
 const CAST = { victim: 'n1', peer: 'n2' };
 const KINDS = FAULT_KIND_NAMES.filter((kind) => !['twin', 'replace', 'reconfigure'].includes(kind));
 
-it('a fault of a program is in effect exactly from its start to its end', async () => {
+it('a fault of a program is in effect exactly from its start to its end', NIGHTLY, async () => {
   const setup = { nodes: 2, until: UNTIL, network: { latency: LATENCY }, define: { env: { label: 'first' } } };
   const scenario = scenarioOf({ 'main.js': WITNESS }, setup);
   async function observe(faults) {

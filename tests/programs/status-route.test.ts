@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { jsonOfResponse, sampleOf } from '../../programs/system/roles/status-route.js';
+import { NIGHTLY } from '../optional.js';
 import { printed, runPrograms, scenarioOf } from './programs.js';
 
 const STATUS = { path: '/status', role: 'state', term: 'raft.term', leader: 'leader' };
@@ -64,7 +65,7 @@ describe('a status route', () => {
   it.each([
     ['a fresh answer', 'follow(id === 1 ? 1 : now() < 4800 ? null : 2)', 'still changing'],
     ['an old answer', 'id === 1 ? now() < 1200 && follow(1) : follow(2)', 'route of n1 gave no answer'],
-  ])('proves no second leader with %s', async (_, answer, reason) => {
+  ])('proves no second leader with %s', NIGHTLY, async (_, answer, reason) => {
     const run = await poll(answer);
     expect(run.violations).toEqual([]);
     expect(whyUnchecked(run)).toContain(reason);

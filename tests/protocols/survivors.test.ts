@@ -6,6 +6,7 @@ import { makeScenario } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { initialReplicas } from '../../protocols/quorum/placement.js';
 import { quorum } from '../../protocols/quorum/protocol.js';
+import { byTier } from '../optional.js';
 
 /*
  * A cluster starts, and then all nodes but the survivors crash for good. For every set of survivors, the service must be
@@ -152,7 +153,7 @@ function simulationOf(subject: Subject, survivors: Names, nodes: Names): Simulat
 }
 
 describe.each(SUBJECTS)('$protocol: $promise', (subject) => {
-  it.each(subject.sizes ?? [3, 5, 7])('for every set of survivors among %i nodes', (size) => {
+  it.each(subject.sizes ?? byTier([3, 5], [3, 5, 7]))('for every set of survivors among %i nodes', (size) => {
     const nodes = Array.from({ length: size }, (_, i) => `n${i + 1}`);
     const observe = subject.observe ?? successes;
     for (const survivors of nonEmptySubsets(nodes)) {

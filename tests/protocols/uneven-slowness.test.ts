@@ -4,6 +4,7 @@ import { protocolNamed } from '../../harness/built-in-protocols.js';
 import { runScenario, type ScenarioRun } from '../../harness/index.js';
 import { makeScenario } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
+import { byTier, sampled } from '../optional.js';
 
 /*
  * The slowness in a storm is brief, or the same everywhere. Here one node's disk, CPU or links are slow for the whole run,
@@ -13,7 +14,7 @@ import type { ScenarioInput } from '../../harness/schema/schema.js';
 const SEEDS = Number(process.env['SOAK'] ?? 1);
 const IS_SOAK = SEEDS > 1;
 /** The fractions of a resource's longest delay that are tried. */
-const FRACTIONS = IS_SOAK ? [0.05, 0.15, 0.3, 0.5, 0.75, 1] : [0.15, 0.5, 1];
+const FRACTIONS = IS_SOAK ? [0.05, 0.15, 0.3, 0.5, 0.75, 1] : byTier([1], [0.15, 0.5, 1]);
 const RESOURCES = ['disk', 'cpu', 'links'] as const;
 
 type Resource = (typeof RESOURCES)[number];
@@ -195,12 +196,16 @@ function failuresWithSlow(node: string, nodes: number, subject: Subject, options
 }
 
 describe.each(SUBJECTS)('$protocol with one slow node', (subject) => {
-  it.each(subject.variants)('keeps serving with the options %j', { timeout: 300_000 * SEEDS }, (options) => {
-    // The flexible quorums intersect only among three nodes.
-    const sizes = subject.sizes ?? (IS_SOAK && !('q1' in options) ? [3, 5] : [3]);
-    const failures = sizes.flatMap((size) =>
-      Array.from({ length: size }, (_, i) => failuresWithSlow(`n${i + 1}`, size, subject, options)).flat(),
-    );
-    expect(failures).toEqual([]);
-  });
+  it.each(sampled(subject.variants, { every: 2 }))(
+    'keeps serving with the options %j',
+    { timeout: 300_000 * SEEDS },
+    (options) => {
+      // The flexible quorums intersect only among three nodes.
+      const sizes = subject.sizes ?? (IS_SOAK && !('q1' in options) ? [3, 5] : [3]);
+      const failures = sizes.flatMap((size) =>
+        Array.from({ length: size }, (_, i) => failuresWithSlow(`n${i + 1}`, size, subject, options)).flat(),
+      );
+      expect(failures).toEqual([]);
+    },
+  );
 });

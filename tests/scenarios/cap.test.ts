@@ -16,6 +16,7 @@ import { capStores, measureCap, type CapReport } from '../../scenarios/index.js'
 import { operationsOf } from '../../checkers/index.js';
 import { capPage } from '../../analysis/report/html/pages/cap-page.js';
 import type { HistoryEvent } from '../../engine/index.js';
+import { NIGHTLY } from '../optional.js';
 
 const all: Answered = { asked: 10, ok: 1, failed: 0 };
 const some: Answered = { asked: 10, ok: 0.9, failed: 0 };
@@ -209,21 +210,25 @@ describe('measured', () => {
     expect(abd.pacelc.readSlope).toBeCloseTo(4, 1);
   });
 
-  it('majority quorums are neither available nor linearizable, and their counterexamples show the skew', () => {
-    // The class does not depend on the runs that count losses, which take most of the time.
-    const majorities = { ...storeOf('quorum', 'R and W majorities'), losses: 'not counted' };
-    const report = measureCap(majorities, ['1'], () => undefined);
-    expect(report.class).toBe('neither');
-    expect(report.notes).toEqual([expect.stringContaining('come from clock skew')]);
-    const { text, cause } = report.cuts[0]!.evidence!;
-    expect(cause).toBe('clock skew');
-    const offsetOf = (node: string): number =>
-      Number(new RegExp(`${node} ([+−]\\d+) ms`).exec(text)![1]!.replace('−', '-'));
-    // Each key has two writes, of which the first survives because its coordinator's clock is ahead.
-    const writers = [...text.matchAll(/(n\d) +\|— write.*\n +(n\d) +\|— write/g)];
-    expect(writers).toHaveLength(text.match(/✗/g)!.length);
-    for (const [, first, second] of writers) expect(offsetOf(first!)).toBeGreaterThan(offsetOf(second!));
-  });
+  it(
+    'majority quorums are neither available nor linearizable, and their counterexamples show the skew',
+    NIGHTLY,
+    () => {
+      // The class does not depend on the runs that count losses, which take most of the time.
+      const majorities = { ...storeOf('quorum', 'R and W majorities'), losses: 'not counted' };
+      const report = measureCap(majorities, ['1'], () => undefined);
+      expect(report.class).toBe('neither');
+      expect(report.notes).toEqual([expect.stringContaining('come from clock skew')]);
+      const { text, cause } = report.cuts[0]!.evidence!;
+      expect(cause).toBe('clock skew');
+      const offsetOf = (node: string): number =>
+        Number(new RegExp(`${node} ([+−]\\d+) ms`).exec(text)![1]!.replace('−', '-'));
+      // Each key has two writes, of which the first survives because its coordinator's clock is ahead.
+      const writers = [...text.matchAll(/(n\d) +\|— write.*\n +(n\d) +\|— write/g)];
+      expect(writers).toHaveLength(text.match(/✗/g)!.length);
+      for (const [, first, second] of writers) expect(offsetOf(first!)).toBeGreaterThan(offsetOf(second!));
+    },
+  );
 
   it.each([
     ['quorum', 'R = 1, W = 1'],
@@ -239,13 +244,17 @@ describe('measured', () => {
     expect(evidence!.cause).toBeUndefined();
   });
 
-  it('a store with siblings loses no acknowledged write, and the report explains why losses are not counted for registers', () => {
-    const siblings = reportOf('quorum', 'R = 1, W = 1');
-    expect([siblings.class, siblings.notes]).toEqual(['AP', undefined]);
-    expect(siblings.losses!.acknowledged).toBeGreaterThan(150);
-    expect(siblings.losses!.lost).toBe(0);
-    expect(reportOf('abd')).toMatchObject({ losses: null, lossesBy: expect.stringContaining('consensus') as string });
-  });
+  it(
+    'a store with siblings loses no acknowledged write, and the report explains why losses are not counted for registers',
+    NIGHTLY,
+    () => {
+      const siblings = reportOf('quorum', 'R = 1, W = 1');
+      expect([siblings.class, siblings.notes]).toEqual(['AP', undefined]);
+      expect(siblings.losses!.acknowledged).toBeGreaterThan(150);
+      expect(siblings.losses!.lost).toBe(0);
+      expect(reportOf('abd')).toMatchObject({ losses: null, lossesBy: expect.stringContaining('consensus') as string });
+    },
+  );
 
   it('two primaries lose writes that one of them acknowledged', () => {
     const report = reportOf('primary-backup', 'asynchronous, automatic failover');

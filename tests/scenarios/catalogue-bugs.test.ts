@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { protocols } from '../../harness/index.js';
+import { NIGHTLY } from '../optional.js';
 import { named, runs, SEEDS } from './catalogue-runs.js';
 
 const bugs = protocols.flatMap((protocol) =>
@@ -7,7 +8,10 @@ const bugs = protocols.flatMap((protocol) =>
 );
 
 describe.each(bugs)('$protocol.name with $bug', ({ protocol, bug, property, scenario }) => {
-  it(`violates ${property} in ${scenario} with every seed`, () => {
+  // One run of this scenario takes ten seconds. tests/protocols/raft/storms.test.ts also finds its bug.
+  const tier = scenario === 'raft/bug-torn-compaction' ? NIGHTLY : {};
+
+  it(`violates ${property} in ${scenario} with every seed`, tier, () => {
     const shows = named(scenario);
     expect(shows.protocol.name).toBe(protocol.name);
     expect(runs(shows, bug).map(({ violations }) => violations[0]?.property)).toEqual(SEEDS.map(() => property));

@@ -4,6 +4,7 @@ import { wilson, Z_95 } from '../../harness/statistics.js';
 import { electionTrial, type ElectionTrial } from '../../scenarios/raft/experiments/election-trial.js';
 import type { ExperimentReport } from '../../harness/index.js';
 import { scenarioNamed } from '../../scenarios/index.js';
+import { NIGHTLY } from '../optional.js';
 
 function report(name: string, settings: Readonly<Record<string, number>>, seed = '1'): ExperimentReport {
   const experiment = scenarioNamed(name);
@@ -18,7 +19,7 @@ const failing = ({ comparisons }: ExperimentReport): string[] =>
 describe('raft/election-times', () => {
   const FEW = { runs: 100, splitRuns: 400 };
 
-  it('matches the thesis when run with fewer crashes and wider tolerances', () => {
+  it('matches the thesis when run with fewer crashes and wider tolerances', NIGHTLY, () => {
     const measured = report('raft/election-times', FEW);
     expect(failing(measured)).toEqual([]);
     expect(measured.comparisons.length).toBe(9);

@@ -13,6 +13,8 @@ import { checksReport } from '../../analysis/report/json/checks-report.js';
 import { mainGaps } from '../../analysis/report/main-gaps.js';
 import { catalogue } from '../../scenarios/index.js';
 import { SOAK } from '../checkers/soak.js';
+import { CORE_PROTOCOLS } from '../subjects.js';
+import { byTier, sampled } from '../optional.js';
 import { named, runs, SEEDS } from './catalogue-runs.js';
 import { editAdviceIn } from './edit-advice.js';
 
@@ -29,11 +31,12 @@ function runOf(name: string, seed: string): ScenarioRun {
 }
 
 const LONG_RUN_EVENTS = 1_500;
-const COMPARED_EVENTS_MAX = 4_000;
+const COMPARED_EVENTS_MAX = byTier(1_500, 4_000);
 
 /** A scenario with long runs gets only the first seed, except with `SOAK=2`. */
 function seedsOf(name: string): readonly string[] {
-  return SOAK === 1 && runOf(name, SEEDS[0]).result.events > LONG_RUN_EVENTS ? [SEEDS[0]] : SEEDS;
+  const isLong = SOAK === 1 && runOf(name, SEEDS[0]).result.events > LONG_RUN_EVENTS;
+  return isLong ? [SEEDS[0]] : sampled(SEEDS, { every: 3 });
 }
 
 /** True for a storm that catalogue-fuzz.test.ts runs with further faults. */
@@ -76,7 +79,10 @@ function namesOf(isChosen: (scenario: Scenario) => boolean): string[] {
   return scenarios.filter((scenario) => SOAK > 1 || isChosen(scenario)).map(({ name }) => name);
 }
 
-const predictable = namesOf((scenario) => !isFuzzedStorm(scenario)).filter((name) => name !== BY_CHANCE);
+const withOutcome = namesOf((scenario) => !isFuzzedStorm(scenario)).filter((name) => name !== BY_CHANCE);
+const isCore = (name: string): boolean => CORE_PROTOCOLS.includes(named(name).protocol.name);
+const peripheral = withOutcome.filter((name) => !isCore(name));
+const predictable = [...withOutcome.filter(isCore), ...sampled(peripheral, { every: 4 })];
 
 it.each(predictable)('%s has its expected outcome with every seed', (name) => {
   for (const seed of seedsOf(name)) {

@@ -4,7 +4,7 @@ import { chooseScenario } from '../../host/input/loading/choose-scenario.js';
 import { CORE_PROTOCOLS } from '../../scenarios/cap/protocols.js';
 import { scenarioNamed } from '../../scenarios/index.js';
 import { firstFailureOf, replyMutantsOf, type ReplyMutant } from '../laws/corrupts-replies.js';
-import { NIGHTLY } from '../optional.js';
+import { byTier, NIGHTLY } from '../optional.js';
 
 const SEEDS_MAX = 100;
 
@@ -44,7 +44,7 @@ function survives({ scenario }: ReplyMutant): boolean {
 const repliesOf = (mutants: readonly ReplyMutant[]): string[] => [...new Set(mutants.map(({ reply }) => reply))].sort();
 
 describe('the default campaign fails if a reply with data is corrupted', () => {
-  it.each(CORE_PROTOCOLS)('%s', async (protocol) => {
+  it.each(byTier(['raft', 'paxos'], CORE_PROTOCOLS))('%s', async (protocol) => {
     const mutants = await mutantsOfDefaultCampaign(protocol);
     expect(repliesOf(mutants)).toEqual(CORE_REPLIES[protocol]);
     const checkable = mutants.filter(({ reply }) => UNCHECKABLE[protocol]?.includes(reply) !== true);

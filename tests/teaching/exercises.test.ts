@@ -10,6 +10,7 @@ import { replicatedLog } from '../../teaching/exercises/labs/replicated-log.js';
 import { snapshots } from '../../teaching/exercises/labs/snapshots.js';
 import { register } from '../../teaching/exercises/register.js';
 import { twoPhaseCommit } from '../../teaching/exercises/two-phase-commit.js';
+import { byTier, sampled } from '../optional.js';
 import { answerTo, protocolOf, type Edits } from './answers.js';
 import { answers as electionAnswers } from './election/answers.js';
 import { otherSolutions } from './election/other-solutions.js';
@@ -19,25 +20,30 @@ import { answers as registerAnswers } from './register/answers.js';
 import { answers as commitAnswers } from './two-phase-commit/answers.js';
 
 /** The number of seeds that a correct answer must pass here. With `SOAK=50`, these are all the seeds of `grade`. */
-const SEEDS_TO_PASS = 2 * Number(process.env['SOAK'] ?? 1);
+const SEEDS_TO_PASS = byTier(1, 2) * Number(process.env['SOAK'] ?? 1);
 
 const withoutLog = protocolOf(answerTo('linearizable-store', {}, 'without-log'));
 const anything: unknown = expect.any(String);
 
-describe.each([
-  {
-    exercise: election,
-    answers: electionAnswers,
-    others: otherSolutions,
-    starterViolates: 'there is exactly one leader',
-  },
-  { exercise: register, answers: registerAnswers, others: {}, starterViolates: 'linearizable' },
-  { exercise: twoPhaseCommit, answers: commitAnswers, others: {}, starterViolates: 'atomic commitment' },
-  { exercise: exactlyOnce, answers: onceAnswers, others: {}, starterViolates: anything },
-  { exercise: replicatedLog, answers: logAnswers, others: { withoutLog }, starterViolates: anything },
-  { exercise: snapshots, answers: snapshotAnswers, others: { withoutLog }, starterViolates: anything },
-  { exercise: linearizableStore, answers: storeAnswers, others: { withoutLog }, starterViolates: anything },
-])('the $exercise.name exercise', ({ exercise, answers, others, starterViolates }) => {
+describe.each(
+  sampled(
+    [
+      {
+        exercise: election,
+        answers: electionAnswers,
+        others: otherSolutions,
+        starterViolates: 'there is exactly one leader',
+      },
+      { exercise: register, answers: registerAnswers, others: {}, starterViolates: 'linearizable' },
+      { exercise: twoPhaseCommit, answers: commitAnswers, others: {}, starterViolates: 'atomic commitment' },
+      { exercise: exactlyOnce, answers: onceAnswers, others: {}, starterViolates: anything },
+      { exercise: replicatedLog, answers: logAnswers, others: { withoutLog }, starterViolates: anything },
+      { exercise: snapshots, answers: snapshotAnswers, others: { withoutLog }, starterViolates: anything },
+      { exercise: linearizableStore, answers: storeAnswers, others: { withoutLog }, starterViolates: anything },
+    ],
+    { every: 2 },
+  ),
+)('the $exercise.name exercise', ({ exercise, answers, others, starterViolates }) => {
   const { name, goals, start } = exercise;
   const edited = (edits: Edits): AnyProtocol =>
     protocolOf(answerTo(answers.model ?? name, { ...answers.base, ...edits }));
@@ -54,17 +60,23 @@ describe.each([
   }
 
   const correct = Object.entries(answers.correct).map(([style, edits]) => [style, edited(edits)] as const);
-  it.each([...correct, ...Object.entries<AnyProtocol>(others)])('accepts a correct answer: %s', (_, protocol) => {
-    expect(goals.map((goal) => firstMiss(goal, protocol, SEEDS_TO_PASS))).toEqual(goals.map(() => null));
-  });
+  it.each(sampled([...correct, ...Object.entries<AnyProtocol>(others)], { every: 4 }))(
+    'accepts a correct answer: %s',
+    (_, protocol) => {
+      expect(goals.map((goal) => firstMiss(goal, protocol, SEEDS_TO_PASS))).toEqual(goals.map(() => null));
+    },
+  );
 
   // Each mistake must be detected with a quarter of the seeds. This margin lets the full set detect its variants too.
   for (const { goal, violates, answers: wrong } of answers.wrong)
-    it.each(Object.entries(wrong))(`rejects a wrong answer in goal ${goal}: %s`, (_, edits) => {
-      expect(firstMiss(goals[goal - 1]!, edited(edits), GOAL_SEEDS / 4)).toEqual(
-        typeof violates === 'string' ? violates : expect.stringMatching(violates),
-      );
-    });
+    it.each(sampled(Object.entries(wrong), { every: 4, from: 1 }))(
+      `rejects a wrong answer in goal ${goal}: %s`,
+      (_, edits) => {
+        expect(firstMiss(goals[goal - 1]!, edited(edits), GOAL_SEEDS / 4)).toEqual(
+          typeof violates === 'string' ? violates : expect.stringMatching(violates),
+        );
+      },
+    );
 
   it('fails every goal for an answer that does nothing', () => {
     const idle = edited(answers.wrong[0]!.answers['does nothing']!);

@@ -7,6 +7,7 @@ import type { Repro } from '../../analysis/diagnosis/index.js';
 import { placeOf } from '../../teaching/reader/find-in-run.js';
 import type { LessonStep, Solution } from '../../teaching/reader/lesson.js';
 import { taskProgress } from '../../teaching/reader/task-progress.js';
+import { sampled } from '../optional.js';
 import { clickedRun, Student, tasks } from './student.js';
 import { OUTCOMES } from './task-outcomes.js';
 
@@ -90,29 +91,35 @@ describe('the tasks of the built-in lessons', () => {
     expect(Object.keys(ASKED_CRASHES)).toEqual(tasksThatBeginWith('crash'));
   });
 
-  it.each(Object.entries(ASKED_SPLITS))('%s judges every split by its words', (name, isAsked) => {
-    const everySplit = ({ model }: Student): Try[] =>
-      splitsOf([...model.nodes, ...model.clients]).map((split) => ({
-        label: split.map((side) => side.join(' ')).join(' | '),
-        actions: [{ do: 'partition', shape: { groups: split } }],
-        isAsked: isAsked(split),
-      }));
-    expect(misjudged(name, everySplit)).toEqual([]);
-  });
+  it.each(sampled(Object.entries(ASKED_SPLITS), { every: 5 }))(
+    '%s judges every split by its words',
+    (name, isAsked) => {
+      const everySplit = ({ model }: Student): Try[] =>
+        splitsOf([...model.nodes, ...model.clients]).map((split) => ({
+          label: split.map((side) => side.join(' ')).join(' | '),
+          actions: [{ do: 'partition', shape: { groups: split } }],
+          isAsked: isAsked(split),
+        }));
+      expect(misjudged(name, everySplit)).toEqual([]);
+    },
+  );
 
-  it.each(Object.entries(ASKED_CRASHES))('%s judges every crash by its words', (name, asked) => {
-    const everyCrash = ({ model }: Student, solution: readonly Solution[]): Try[] =>
-      model.nodes.flatMap((target) => {
-        const restarts = solution.slice(1).map((): Solution => ({ do: 'restart', target }));
-        const isAsked = asked === null || target === asked;
-        const crash: Solution = { do: 'crash', target };
-        const besides = asked === null || isAsked ? [] : [{ label: `${target}, too`, actions: [crash, ...solution] }];
-        return [
-          { label: target, actions: [crash, ...restarts], isAsked },
-          { label: `${target}, wiped`, actions: [{ ...crash, disk: 'wiped' }, ...restarts], isAsked },
-          ...besides.map((both) => ({ ...both, isAsked: true })),
-        ];
-      });
-    expect(misjudged(name, everyCrash)).toEqual([]);
-  });
+  it.each(sampled(Object.entries(ASKED_CRASHES), { every: 9, from: 1 }))(
+    '%s judges every crash by its words',
+    (name, asked) => {
+      const everyCrash = ({ model }: Student, solution: readonly Solution[]): Try[] =>
+        model.nodes.flatMap((target) => {
+          const restarts = solution.slice(1).map((): Solution => ({ do: 'restart', target }));
+          const isAsked = asked === null || target === asked;
+          const crash: Solution = { do: 'crash', target };
+          const besides = asked === null || isAsked ? [] : [{ label: `${target}, too`, actions: [crash, ...solution] }];
+          return [
+            { label: target, actions: [crash, ...restarts], isAsked },
+            { label: `${target}, wiped`, actions: [{ ...crash, disk: 'wiped' }, ...restarts], isAsked },
+            ...besides.map((both) => ({ ...both, isAsked: true })),
+          ];
+        });
+      expect(misjudged(name, everyCrash)).toEqual([]);
+    },
+  );
 });

@@ -4,6 +4,7 @@ import { writeProgramScenario } from '../../host/tasks/grade/scenario-file.js';
 import { linearizableStore } from '../../teaching/exercises/labs/linearizable-store.js';
 import { Workplace } from '../host/cli/workplace.js';
 import { BUILD_MS, lacksGo } from '../programs/wasm/probes.js';
+import { NIGHTLY, sampled } from '../optional.js';
 
 const { starters, goals } = linearizableStore.program!;
 
@@ -53,7 +54,7 @@ describe('the last lab in JavaScript', () => {
     expect(await verdictOf('n1.mjs', 6)).toMatch(/^(progress|an update is served)$/);
   });
 
-  it('rejects a program that confirms a read with the reply of one follower', async () => {
+  it('rejects a program that confirms a read with the reply of one follower', NIGHTLY, async () => {
     const answerReads = `for (const [client, { sequence, command }] of reads.splice(0))
       send(client, { sequence, result: execute(data, command) });`;
     const program = model
@@ -64,13 +65,13 @@ describe('the last lab in JavaScript', () => {
     expect(await verdictOf('one-reply.mjs', 4)).toBe('linearizable');
   });
 
-  it.each(MISTAKES)('rejects a program that %s', async (mistake, goal, from, to) => {
+  it.each(sampled(MISTAKES, { every: 3 }))('rejects a program that %s', async (mistake, goal, from, to) => {
     place.write(`${mistake}.mjs`, model.replace(from, to));
     expect(await verdictOf(`${mistake}.mjs`, goal)).toBe('linearizable');
   });
 });
 
-describe.skipIf(lacksGo)('the last lab in Go', { timeout: BUILD_MS }, () => {
+describe.skipIf(lacksGo)('the last lab in Go', { ...NIGHTLY, timeout: BUILD_MS }, () => {
   beforeAll(() => {
     place.write('ben/main.go', answer('main.go', 'raft.go.txt').replace('"net"', '"math/rand"; "net"; "sync"; "time"'));
     place.write('ben/go.mod', 'module store\n\ngo 1.25\n');

@@ -4,13 +4,14 @@ import { placeOf } from '../../teaching/reader/find-in-run.js';
 import type { TaskCheck, Solution } from '../../teaching/reader/lesson.js';
 import { taskProgress } from '../../teaching/reader/task-progress.js';
 import type { Branch } from '../../visualizer/interactive/interactive-run.js';
+import { byTier, sampled } from '../optional.js';
 import { unmet } from './false-claims.js';
 import { CLAIMS } from './lesson-claims.js';
 import { clickedRun, Student, tasks } from './student.js';
 import { OUTCOMES } from './task-outcomes.js';
 
 /** The number of events to simulate for each task's other times. Raise it after changing a check. */
-const EVENTS_PER_TASK = Number(process.env['SPLITBRAIN_TEST_TASK_EVENTS'] ?? 2_500);
+const EVENTS_PER_TASK = Number(process.env['SPLITBRAIN_TEST_TASK_EVENTS'] ?? byTier(500, 2_500));
 
 /** Returns times just after events, whose distance from the event at `at` grows on both sides up to the whole run. */
 function otherTimes({ times }: RunModel, at: number): number[] {
@@ -41,32 +42,37 @@ describe('the tasks of the built-in lessons', () => {
     expect(Object.keys(OUTCOMES)).toEqual([...tasks.keys()]);
   });
 
-  it.each([...tasks])('%s is done if and only if its outcome holds', (name, step) => {
-    const { check, solution } = step.task!;
-    const student = new Student(step);
-    const { at, time } = placeOf(student.model, step.until!)!;
-    expect(taskProgress(check, student.original).state).toBe('untried');
-    const solved = student.click(time, solution)!;
-    expect([isDone(check, solved), OUTCOMES[name]!(clickedRun(solved))]).toEqual([true, true]);
-    const [lesson, number] = name.split(' ');
-    const following = solved.record.events.slice(at + 1);
-    expect(unmet(CLAIMS[lesson!]![Number(number)]!.solved!, following)).toEqual([]);
+  // Each try of this task simulates an overload.
+  const brief = [...tasks].filter(([name]) => !name.startsWith('a-retry-storm'));
+  it.each(byTier(sampled(brief, { every: 3 }), [...tasks]))(
+    '%s is done if and only if its outcome holds',
+    (name, step) => {
+      const { check, solution } = step.task!;
+      const student = new Student(step);
+      const { at, time } = placeOf(student.model, step.until!)!;
+      expect(taskProgress(check, student.original).state).toBe('untried');
+      const solved = student.click(time, solution)!;
+      expect([isDone(check, solved), OUTCOMES[name]!(clickedRun(solved))]).toEqual([true, true]);
+      const [lesson, number] = name.split(' ');
+      const following = solved.record.events.slice(at + 1);
+      expect(unmet(CLAIMS[lesson!]![Number(number)]!.solved!, following)).toEqual([]);
 
-    const disagreements = otherTimes(student.model, at).flatMap((other) => {
-      const branch = student.click(other, solution);
-      if (branch === null) return [];
-      const { state } = taskProgress(check, branch);
-      return (state === 'done') === OUTCOMES[name]!(clickedRun(branch)) ? [] : [`${state} at ${other / 1000} ms`];
-    });
-    expect(disagreements).toEqual([]);
+      const disagreements = otherTimes(student.model, at).flatMap((other) => {
+        const branch = student.click(other, solution);
+        if (branch === null) return [];
+        const { state } = taskProgress(check, branch);
+        return (state === 'done') === OUTCOMES[name]!(clickedRun(branch)) ? [] : [`${state} at ${other / 1000} ms`];
+      });
+      expect(disagreements).toEqual([]);
 
-    const affordable = Math.floor(EVENTS_PER_TASK / student.model.events.length);
-    for (const other of otherTargets(solution, student.model).slice(0, affordable)) {
-      const branch = student.click(time, other);
-      if (branch !== null && isDone(check, branch))
-        expect(OUTCOMES[name]!(clickedRun(branch)), JSON.stringify(other)).toBe(true);
-    }
-  });
+      const affordable = Math.floor(EVENTS_PER_TASK / student.model.events.length);
+      for (const other of otherTargets(solution, student.model).slice(0, affordable)) {
+        const branch = student.click(time, other);
+        if (branch !== null && isDone(check, branch))
+          expect(OUTCOMES[name]!(clickedRun(branch)), JSON.stringify(other)).toBe(true);
+      }
+    },
+  );
 });
 
 describe('a task', () => {

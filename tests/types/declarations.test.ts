@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
 import packageJson from '../../package.json' with { type: 'json' };
+import { sampled } from '../optional.js';
 
 it('the published declarations import only packages that users have', () => {
   const folder = fileURLToPath(new URL('../../dist/types/', import.meta.url));
@@ -37,7 +38,7 @@ it('no bundled package is installed a second time', () => {
   expect(Object.keys(packageJson.dependencies).filter((name) => bundled.includes(name))).toEqual([]);
 });
 
-it.each(['typescript', 'typescript-native'])(
+it.each(sampled(['typescript', 'typescript-native'], { every: 2, from: 1 }))(
   'the published declarations compile without skipLibCheck in %s',
   (name) => {
     const entries = Object.values(packageJson.exports).flatMap((entry) =>

@@ -8,6 +8,7 @@ import type { HistoryEvent } from '../../engine/history.js';
 import { evidenceSvg } from '../../analysis/report/html/evidence-svg.js';
 import { verdictPage } from '../../analysis/report/html/pages/verdict-page.js';
 import { randomHistory } from '../checkers/random-history.js';
+import { NIGHTLY } from '../optional.js';
 import { accessibilityViolations } from './accessibility.js';
 import { browserMissing, launchBrowser, openPage, settle, shippedVerdictProgram } from './page-browser.js';
 
@@ -198,7 +199,7 @@ describe.skipIf(browserMissing)('the check --html page', () => {
     await opened.close();
   });
 
-  it('fits 10,000 operations in under 3 MB and stays responsive to keys', async () => {
+  it('fits 10,000 operations in under 3 MB and stays responsive to keys', NIGHTLY, async () => {
     const large = randomHistory({ operations: 10_000, processes: 20, names: ['read', 'write'], values: 0, keys: 5 }, 3);
     const html = verdictPage(
       evidenceData({ history: large, model: kv, judgement: ofLinearizability(linearizable(large, kv)) }),

@@ -8,6 +8,7 @@ import { FORGETFUL_REGISTER } from '../host/cli/forgetful-register.js';
 import { Workplace } from '../host/cli/workplace.js';
 import { lacksPostgres } from '../programs/web/services/postgres/script.js';
 import { PACKAGES } from '../programs/test-packages.js';
+import { NIGHTLY } from '../optional.js';
 import { violationsInBothThemes } from './accessibility.js';
 import { browserMissing, launchBrowser, openPage, shippedPage } from './page-browser.js';
 import { recordedRun } from './recorded-run.js';
@@ -73,7 +74,7 @@ describe.skipIf(browserMissing)('the page of a failure', () => {
     return { says: await page.locator('.compare > header p').innerText(), failing, passing };
   }
 
-  it('opens on the step that began a stall, and shows the line that blocks', async () => {
+  it('opens on the step that began a stall, and shows the line that blocks', NIGHTLY, async () => {
     const witness = `${ROOT}bench/first-drafts/xa/witnesses/retries-unknown-branch.yaml`;
     const story = await open('run', witness, '--set', 'until=4s');
     expect(story.join('\n')).toMatch(/^request .*\nrepeats coordinator → rm2 Rollback .*\nbecause /);
@@ -100,7 +101,7 @@ describe.skipIf(browserMissing)('the page of a failure', () => {
     await expect.poll(scrolled).toBeGreaterThan(0);
   });
 
-  it('leads from the code of a step to its command, and to the changes of a variable', async () => {
+  it('leads from the code of a step to its command, and to the changes of a variable', NIGHTLY, async () => {
     await place.run(['run', place.write('forgetful.ts', FORGETFUL_REGISTER), '--trace', 'lost.jsonl']);
     await open('replay', 'lost.jsonl');
     expect(await codeLine()).toContain('node.reply(ref, null)');
@@ -185,7 +186,7 @@ describe.skipIf(browserMissing)('the page of a failure', () => {
     );
   });
 
-  it.skipIf(lacksPostgres)('shows SQL statements with their results and lock waits', async () => {
+  it.skipIf(lacksPostgres)('shows SQL statements with their results and lock waits', NIGHTLY, async () => {
     await place.run(['new', 'program', 'bank', '--postgres']);
     symlinkSync(PACKAGES, place.path('bank/node_modules'));
     const script = [1, 2].map((n) => ({
@@ -203,7 +204,7 @@ describe.skipIf(browserMissing)('the page of a failure', () => {
     ]);
   });
 
-  it('explains a retry storm, and marks the overloaded part rather than its stalled callers', async () => {
+  it('explains a retry storm, and marks the overloaded part rather than its stalled callers', NIGHTLY, async () => {
     const steps = await open('run', `${ROOT}examples/retry-storm.yaml`);
     expect(steps.join('\n')).toMatch(/^1 2.000 s crash db1-1\n.*times out.*\n.*retried.*\n.*app is overloaded/);
     expect(await page.getByTestId('first-unrecovered').innerText()).toContain('app is overloaded');
@@ -212,7 +213,7 @@ describe.skipIf(browserMissing)('the page of a failure', () => {
     expect(await page.locator('.load .scroll-y').evaluate((box) => box.scrollHeight - box.clientHeight)).toBe(0);
   });
 
-  it('notes a stall, and does not blame a dependency that fails open', async () => {
+  it('notes a stall, and does not blame a dependency that fails open', NIGHTLY, async () => {
     const file = place.write(
       'stall.yaml',
       `name: stall
@@ -239,7 +240,7 @@ until: 9s`,
     expect(opened.complaints).toEqual([]);
   });
 
-  it('explains an explored counterexample, and names built-in sources as the terminal does', async () => {
+  it('explains an explored counterexample, and names built-in sources as the terminal does', NIGHTLY, async () => {
     // Written by `splitbrain explore raft/happy-path --bug forgets-vote --bound requests=0`.
     const repro = place.write('explored.json', readFileSync(new URL('explored-repro.json', import.meta.url)));
     const { stdout } = await place.run(['explain', repro]);

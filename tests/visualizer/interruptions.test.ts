@@ -8,6 +8,7 @@ import { LiveEngine } from '../../visualizer/live/live-engine.js';
 import { captionStops, type Stop } from '../../visualizer/playback/caption-stops.js';
 import { withLeaderFailure } from '../../visualizer/playback/with-leader-failure.js';
 import { runModelOf } from '../analysis/report/run-model-of.js';
+import { sampled } from '../optional.js';
 
 const engine = new LiveEngine();
 
@@ -53,38 +54,41 @@ const INTRODUCTIONS = [
   { protocol: 'byzantine-generals' },
 ];
 
-describe.each(INTRODUCTIONS)('at every stop of $protocol/intro', ({ protocol, settings, request }) => {
-  const lecture = (): RunModel => lectureOf(open(`${protocol}/intro`, settings));
+describe.each(sampled(INTRODUCTIONS, { every: 4, from: 2 }))(
+  'at every stop of $protocol/intro',
+  ({ protocol, settings, request }) => {
+    const lecture = (): RunModel => lectureOf(open(`${protocol}/intro`, settings));
 
-  it('a crash is told, and so are the next leader and the result', () => {
-    const model = lecture();
-    for (const position of positionsOf(model)) {
-      const running = [...model.states.at(position.at)].filter(([, { status }]) => status === 'up');
-      const leader = running.find(([, { role }]) => role !== null && model.roles.get(role.name)?.leads);
-      const [target] = leader ?? running[0]!;
-      const { branch, sameEvents, stops, told } = interrupt(model, position, { do: 'crash', target });
-      expect.soft(told).toMatch(new RegExp(`${target}.* (crash|is down)`));
-      expect.soft(stops.at(-1)!.kind, told).toMatch(/conclusion|violation/);
-      const victory = branch.events
-        .slice(sameEvents)
-        .find(({ name = '' }) => /^became-(leader|coordinator)/.test(name));
-      if (victory) expect.soft(told).toMatch(new RegExp(`${victory.node}.* (becomes|established|takes over from)`));
-    }
-  });
+    it('a crash is told, and so are the next leader and the result', () => {
+      const model = lecture();
+      for (const position of positionsOf(model)) {
+        const running = [...model.states.at(position.at)].filter(([, { status }]) => status === 'up');
+        const leader = running.find(([, { role }]) => role !== null && model.roles.get(role.name)?.leads);
+        const [target] = leader ?? running[0]!;
+        const { branch, sameEvents, stops, told } = interrupt(model, position, { do: 'crash', target });
+        expect.soft(told).toMatch(new RegExp(`${target}.* (crash|is down)`));
+        expect.soft(stops.at(-1)!.kind, told).toMatch(/conclusion|violation/);
+        const victory = branch.events
+          .slice(sameEvents)
+          .find(({ name = '' }) => /^became-(leader|coordinator)/.test(name));
+        if (victory) expect.soft(told).toMatch(new RegExp(`${victory.node}.* (becomes|established|takes over from)`));
+      }
+    });
 
-  if (request === undefined) return;
+    if (request === undefined) return;
 
-  it('a request is told, and so is its result', () => {
-    const model = lecture();
-    const client = `c${model.clients.length + 1}`;
-    const answer = `${client}(’s request| gives up)`;
-    const result = protocol === 'bully' ? `${answer}|election|coordinator` : answer;
-    for (const position of positionsOf(model)) {
-      const { told } = interrupt(model, position, { do: 'request', client, ...request });
-      expect.soft(told, `at ${position.time} µs`).toMatch(new RegExp(`${client} sends the request[^]*(${result})`));
-    }
-  });
-});
+    it('a request is told, and so is its result', () => {
+      const model = lecture();
+      const client = `c${model.clients.length + 1}`;
+      const answer = `${client}(’s request| gives up)`;
+      const result = protocol === 'bully' ? `${answer}|election|coordinator` : answer;
+      for (const position of positionsOf(model)) {
+        const { told } = interrupt(model, position, { do: 'request', client, ...request });
+        expect.soft(told, `at ${position.time} µs`).toMatch(new RegExp(`${client} sends the request[^]*(${result})`));
+      }
+    });
+  },
+);
 
 it.each([
   ['raft', /commits it[^]*The leader n1 crashes[^]*leader of term 2[^]*n1 restarts[^]*n1 .* follows the new leader/],

@@ -4,7 +4,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { FORGETFUL_REGISTER } from '../host/cli/forgetful-register.js';
 import { Workplace } from '../host/cli/workplace.js';
-import { NIGHTLY } from '../optional.js';
+import { byTier, NIGHTLY } from '../optional.js';
 import { browserMissing, drop, isFirefox, launchBrowser, openPage, shippedPage } from './page-browser.js';
 import { screenContent } from './screen-content.js';
 
@@ -161,7 +161,10 @@ describe.skipIf(browserMissing)("the user's work", () => {
       fc.shuffledSubarray(names, { minLength: names.length }),
       fc.iterator(fc.constantFrom(...Object.keys(INTERRUPTIONS)), { minLength: Infinity }),
     );
-    const [order, interruptions] = (await fc.sample(sequences, { seed, numRuns: 1, plugins: [fc.unbiased()] }))[0]!;
+    const [allActions, interruptions] = (
+      await fc.sample(sequences, { seed, numRuns: 1, plugins: [fc.unbiased()] })
+    )[0]!;
+    const order = byTier(allActions.slice(0, 4), allActions);
     const opened = await openPage(browser, file === undefined ? await shippedPage() : textOf(file), {}, address);
     onTestFinished(() => opened.close());
     const { page } = opened;

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Browser, Page } from 'playwright-core';
 import { lessonToStart } from '../../host/cli/templates/new-lesson.js';
 import { embedLesson } from '../../analysis/report/embed/embed-run.js';
+import { NIGHTLY } from '../optional.js';
 import { accessibilityViolations } from './accessibility.js';
 import { browserMissing, launchBrowser, openPage, settle, shippedPage, type OpenedPage } from './page-browser.js';
 
@@ -21,7 +22,7 @@ describe.skipIf(browserMissing)('a lesson in the visualizer', () => {
   });
   afterAll(() => browser.close());
 
-  it('can be completed using only the keyboard', async () => {
+  it('can be completed using only the keyboard', NIGHTLY, async () => {
     const press = async (name: string): Promise<void> => {
       await page.getByRole('button', { name, exact: true }).last().focus();
       await page.keyboard.press('Enter');

@@ -23,7 +23,7 @@ import {
   showTab,
   type OpenedPage,
 } from './page-browser.js';
-import { optional } from '../optional.js';
+import { NIGHTLY, optional } from '../optional.js';
 
 const scenario = scenarioNamed('raft/bug-stale-read') as Scenario;
 /** Keeps the Stage from playing by itself, which would occupy a core. */
@@ -127,7 +127,7 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     expect(await page.getByRole('alert').innerText()).toBe('server: enter a value');
   });
 
-  it('updates all panels for a new branch', async () => {
+  it('updates all panels for a new branch', NIGHTLY, async () => {
     const { page, complaints } = await reset();
     const [from, to] = await Promise.all(
       [/^n2: leader/, /^n1: leader/].map((name) => page.getByRole('button', { name }).boundingBox()),
@@ -295,7 +295,7 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     },
   );
 
-  it("runs a user's protocol and saves a branch that can be replayed", async () => {
+  it("runs a user's protocol and saves a branch that can be replayed", NIGHTLY, async () => {
     const place = new Workplace();
     await place.run(['new', 'my-register']);
     await place.run(['run', 'my-register/scenario.ts', '--set', 'until=4s', '--html', 'own.html']);
@@ -313,7 +313,7 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     await place.remove();
   });
 
-  it('shows the catalogue if no run is embedded, and restores the time from a link', async () => {
+  it('shows the catalogue if no run is embedded, and restores the time from a link', NIGHTLY, async () => {
     const { page, close } = await openPage(browser, html, STILL);
     await page.getByText('splitbrain simulates distributed systems').waitFor();
     // The seven protocols and CAP.

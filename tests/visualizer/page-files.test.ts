@@ -14,6 +14,7 @@ import {
   type OpenedPage,
 } from './page-browser.js';
 import { UNKNOWN_FILES } from '../host/cli/unknown-files.js';
+import { NIGHTLY } from '../optional.js';
 
 const RUN = ['raft/bug-stale-read', '--seed', '2', '--bug', 'reads-local'];
 const SOON = { timeout: 30_000 };
@@ -68,7 +69,7 @@ describe.skipIf(browserMissing)('exporting and dropping files', () => {
     await again.close();
   });
 
-  it('opens a dropped scenario, gzipped trace and UTF-16 repro', async () => {
+  it('opens a dropped scenario, gzipped trace and UTF-16 repro', NIGHTLY, async () => {
     const { page } = opened;
     const scenario = 'name: dropped\nsummary: Three servers.\nprotocol: raft\nnodes: 3\nuntil: 1s\n';
     await place.run(['export', 'run.jsonl', '--to', 'repro', '--out', 'run.json']);

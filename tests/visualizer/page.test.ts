@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Browser, Page } from 'playwright-core';
 import { embedRun, type PageRecord } from '../../analysis/report/embed/embed-run.js';
+import { NIGHTLY } from '../optional.js';
 import {
   browserMissing,
   follow,
@@ -178,7 +179,7 @@ describe.skipIf(browserMissing)('the visualizer', () => {
     await close();
   });
 
-  it('reports corrupt runs and version mismatches, and skips unknown event kinds with a notice', async () => {
+  it('reports corrupt runs and version mismatches, and skips unknown event kinds with a notice', NIGHTLY, async () => {
     const title = async (page: string): Promise<string> => {
       const opened = await openPage(browser, page, {}, '#view=inspect');
       const text = await opened.page.getByRole('heading', { level: 1 }).innerText();

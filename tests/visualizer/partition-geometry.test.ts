@@ -16,6 +16,7 @@ import { between, boxBetween, isInside, overlaps, type Point } from '../../visua
 import { routeBetween } from '../../visualizer/scene/layout/routes.js';
 import { layOutScene, type SceneLayout, type Topology } from '../../visualizer/scene/layout/scene-layout.js';
 import { topologyOf } from '../../visualizer/scene/layout/topology.js';
+import { sampled } from '../optional.js';
 import { recordedSimulation } from './recorded-run.js';
 
 const FOLDER = new URL('../../teaching/lessons/', import.meta.url);
@@ -108,7 +109,7 @@ function mistakesIn(model: RunModel, topology: Topology, seen: Set<string>): str
 const partitionedRuns = new Map<string, RunModel[]>();
 const seen = new Set<string>();
 
-it.each([...runs])('no message crosses the line of a partition in %s', (_, run) => {
+it.each(sampled([...runs], { every: 4 }))('no message crosses the line of a partition in %s', (_, run) => {
   const model = modelOf(run);
   const topology = { ...topologyOf(model), isCompact: storePairOf(run) !== undefined };
   // The nodes of a composed system stay in their tiers, and no line is drawn.

@@ -3,6 +3,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { EXPORTS } from '../../analysis/report/exports/exports.js';
 import { catalogue } from '../../scenarios/index.js';
+import { byTier, NIGHTLY } from '../optional.js';
 import { overlapsIn, STAGE_PARTS } from './overlaps.js';
 import {
   browserMissing,
@@ -60,19 +61,22 @@ describe.skipIf(browserMissing)('pictures', () => {
     await expect.poll(isOpen).toBe(true);
   }
 
-  it.each(LECTURES)('nothing covers a node or a label at any stop of %s, and neither does a menu', async (scenario) => {
-    const { stops, model } = Lecture.open(`#scenario=${scenario}`);
-    await follow(page, `#scenario=${scenario}&view=stage&at=0`);
-    for (const [index] of stops.entries()) {
-      await nextStop();
-      await openMenu(index % model.nodes.length);
-      // The menu moves to its place once it has been measured, which can take several frames on a busy machine.
-      await expect.poll(() => overlapsIn(page, STAGE_PARTS), { message: `stop ${index + 1}` }).toEqual([]);
-      await page.keyboard.press('Escape');
-    }
-  });
+  it.each(byTier(['raft/intro'], LECTURES))(
+    'nothing covers a node or a label at any stop of %s, and neither does a menu',
+    async (scenario) => {
+      const { stops, model } = Lecture.open(`#scenario=${scenario}`);
+      await follow(page, `#scenario=${scenario}&view=stage&at=0`);
+      for (const [index] of stops.entries()) {
+        await nextStop();
+        await openMenu(index % model.nodes.length);
+        // The menu moves to its place once it has been measured, which can take several frames on a busy machine.
+        await expect.poll(() => overlapsIn(page, STAGE_PARTS), { message: `stop ${index + 1}` }).toEqual([]);
+        await page.keyboard.press('Escape');
+      }
+    },
+  );
 
-  it('no label covers another in an exported diagram', async () => {
+  it('no label covers another in an exported diagram', NIGHTLY, async () => {
     const sheet = await browser.newPage();
     for (const scenario of [...LECTURES, 'raft/bug-figure-8', 'raft/stormy&set.until=3s']) {
       const { model, stops } = Lecture.open(`#scenario=${scenario}`);
@@ -130,7 +134,7 @@ describe.skipIf(browserMissing)('pictures', () => {
     await copy.close();
   });
 
-  it('prints the state of each question on a worksheet', async () => {
+  it('prints the state of each question on a worksheet', NIGHTLY, async () => {
     await follow(page, '#lesson=figure-8&step=1');
     await page.evaluate(() => void (window.print = () => document.body.setAttribute('data-printed', '')));
     await click('print');

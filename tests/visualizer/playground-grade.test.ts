@@ -3,7 +3,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { GradeReport } from '../../analysis/report/json/grade-report.js';
 import { Workplace } from '../host/cli/workplace.js';
-import { NIGHTLY } from '../optional.js';
+import { NIGHTLY, sampled } from '../optional.js';
 import { answerTo } from '../teaching/answers.js';
 import { browserMissing, launchBrowser, openPage, shippedPage } from './page-browser.js';
 
@@ -117,7 +117,7 @@ describe.skipIf(browserMissing)('the playground', () => {
     place.write('single.ts', `export const single = ${JSON.stringify(EXERCISE)};`);
     await place.run(['export', 'single.ts', '--to', 'html', '--out', 'single.html']);
     const { page, close } = await openPage(browser, readFileSync(place.path('single.html'), 'utf8'));
-    await expectSameGrades('single.ts', page, OWN);
+    await expectSameGrades('single.ts', page, Object.fromEntries(sampled(Object.entries(OWN), { every: 7, from: 2 })));
     await close();
   });
 
@@ -127,7 +127,7 @@ describe.skipIf(browserMissing)('the playground', () => {
     await close();
   });
 
-  it('exports a repro that the command opens, as its advice says', async () => {
+  it('exports a repro that the command opens, as its advice says', NIGHTLY, async () => {
     const { page, close } = await openPage(browser, await shippedPage(), {}, '#exercise=two-phase-commit');
     const save = async (button: string | RegExp): Promise<string> => {
       const [download] = await Promise.all([

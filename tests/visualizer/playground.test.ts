@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { twoPhaseCommit } from '../../teaching/exercises/two-phase-commit.js';
 import { answerTo } from '../teaching/answers.js';
+import { NIGHTLY } from '../optional.js';
 import { accessibilityViolations } from './accessibility.js';
 import { browserMissing, launchBrowser, openPage, shippedPage, type OpenedPage } from './page-browser.js';
 
@@ -73,7 +74,7 @@ describe.skipIf(browserMissing)('the exercise playground', () => {
     expect(await page.locator(':focus').innerText()).toMatch(/^run/);
   });
 
-  it('marks a syntax error as the student types, accessibly, in both themes and at phone width', async () => {
+  it('marks a syntax error as the student types, accessibly, in both themes and at phone width', NIGHTLY, async () => {
     await open("// a\nconst a: Map<string, 1> = [null, 'b' oops];");
     await expect.poll(shownError).toEqual(['oops', expect.stringMatching(/^line 2, column 38: /)]);
     expect(await accessibilityViolations(page)).toEqual([]);
@@ -96,7 +97,7 @@ describe.skipIf(browserMissing)('the exercise playground', () => {
     expect((await goals())[1]).toContain(`the loop on ${position.replace(/,.*/, '')} does not terminate`);
   });
 
-  it('stops and marks a loop that would exhaust memory', async () => {
+  it('stops and marks a loop that would exhaust memory', NIGHTLY, async () => {
     const loop = 'if (amount > 50) for (const all = []; ; ) all.push(new Array(1000).fill(0)); else return;';
     const [code, position] = inHandler(loop, 'all');
     await open(code);
@@ -108,12 +109,12 @@ describe.skipIf(browserMissing)('the exercise playground', () => {
     await page.locator('button.main:enabled').waitFor(SLOW);
   });
 
-  it('reports the first seed with which a subtle mistake shows', async () => {
+  it('reports the first seed with which a subtle mistake shows', NIGHTLY, async () => {
     await run(answerTo(name, { 'node.peers.length': '2' }));
     expect((await goals())[1]).toMatch(/^✗[^]*Seed \d+: .*although n\d had not voted yes/);
   });
 
-  it('gives each node its own variables and globals', async () => {
+  it('gives each node its own variables and globals', NIGHTLY, async () => {
     const count = 'starts++; globalThis.seen ??= []; seen.push(1);';
     const check = "if (starts > 1 || seen.length > 1) throw new Error('shared');";
     const counting = start.replace(/onStart\(node\) \{/, `$& ${count} ${check}`);
@@ -122,7 +123,7 @@ describe.skipIf(browserMissing)('the exercise playground', () => {
     expect((await goals())[0]).toContain('n1 committed transaction');
   });
 
-  it('passes a correct solution, without using the network', async () => {
+  it('passes a correct solution, without using the network', NIGHTLY, async () => {
     await run(answerTo(name));
     expect(await page.locator('.playground [role=status]').innerText()).toBe('✓ All goals reached.');
     expect(opened.complaints).toEqual([]);

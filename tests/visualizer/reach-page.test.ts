@@ -1,6 +1,6 @@
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { NIGHTLY } from '../optional.js';
+import { NIGHTLY, sampled } from '../optional.js';
 import { accessibilityViolations } from './accessibility.js';
 import { covered } from './overlaps.js';
 import { browserMissing, follow, launchBrowser, openPage, settle, shippedPage } from './page-browser.js';
@@ -47,7 +47,7 @@ describe.skipIf(browserMissing)('things that a user must reach or see', () => {
     expect(await focused()).toMatch(name);
   }
 
-  it('splits the network into two groups with the keyboard, and replaces an earlier split', async () => {
+  it('splits the network into two groups with the keyboard, and replaces an earlier split', NIGHTLY, async () => {
     await open(RAFT);
     await press('g');
     expect(await accessibilityViolations(page, '.pinned-actions')).toEqual([]);
@@ -72,6 +72,7 @@ describe.skipIf(browserMissing)('things that a user must reach or see', () => {
 
   it.for([RAFT, '#scenario=cap/intro&view=stage&at=250000'])(
     'gives the focus to the form of a request in %s',
+    NIGHTLY,
     async (run) => {
       // The form's code is loaded on first use, so this needs a new page.
       const own = (await openPage(browser, await shippedPage(), { reducedMotion: 'reduce' }, run)).page;
@@ -82,18 +83,21 @@ describe.skipIf(browserMissing)('things that a user must reach or see', () => {
     },
   );
 
-  it.for(['n1', 'n3', 'n5'])('covers no caption, verdict or button of two stores with the card of %s', async (node) => {
-    await open('#lesson=cap');
-    await page
-      .getByRole('button', { name: new RegExp(`^${node}:`) })
-      .first()
-      .click();
-    await button('crash').waitFor();
-    await settle(page);
-    expect(await covered(page, ALWAYS_IN_SIGHT, true)).toEqual([]);
-  });
+  it.for(sampled(['n1', 'n3', 'n5'], { every: 3 }))(
+    'covers no caption, verdict or button of two stores with the card of %s',
+    async (node) => {
+      await open('#lesson=cap');
+      await page
+        .getByRole('button', { name: new RegExp(`^${node}:`) })
+        .first()
+        .click();
+      await button('crash').waitFor();
+      await settle(page);
+      expect(await covered(page, ALWAYS_IN_SIGHT, true)).toEqual([]);
+    },
+  );
 
-  it('leaves the space bar to a checkbox and to a summary', async () => {
+  it('leaves the space bar to a checkbox and to a summary', NIGHTLY, async () => {
     await open('#scenario=raft/leader-crash&view=stage&at=1000');
     await button('settings').click();
     await page.getByLabel('Scripted faults').press('Space');
@@ -182,7 +186,7 @@ describe.skipIf(browserMissing)('things that a user must reach or see', () => {
     expect((await screenContent(page)).branches[1]).toMatch(/lost|drop/);
   });
 
-  it('compares a failing branch with its parent in Explain, with one window for both', async () => {
+  it('compares a failing branch with its parent in Explain, with one window for both', NIGHTLY, async () => {
     await open(`${STALE_READ}&at=1000&node=n3`);
     await press('j');
     await button('explain').click();

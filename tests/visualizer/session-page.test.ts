@@ -2,12 +2,18 @@ import { readFile } from 'node:fs/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { fenceFile } from '../host/cli/fence-file.js';
 import { Workplace } from '../host/cli/workplace.js';
+import { sampled } from '../optional.js';
 import { browserMissing, digestIn, launchBrowser, openPage } from './page-browser.js';
 
-it.skipIf(browserMissing).each([
-  { bug: 'none', status: 0 },
-  { bug: 'ignores-tokens', status: 1 },
-])(
+it.skipIf(browserMissing).each(
+  sampled(
+    [
+      { bug: 'none', status: 0 },
+      { bug: 'ignores-tokens', status: 1 },
+    ],
+    { every: 2, from: 1 },
+  ),
+)(
   "runs a user's session in the page, and saves a branch that the command repeats (bug: $bug)",
   async ({ bug, status }) => {
     const place = new Workplace();

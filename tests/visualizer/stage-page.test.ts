@@ -2,6 +2,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runScenario, withSettings, type Scenario } from '../../harness/index.js';
 import { scenarioNamed } from '../../scenarios/index.js';
+import { NIGHTLY } from '../optional.js';
 import { accessibilityViolations } from './accessibility.js';
 import {
   browserMissing,
@@ -47,7 +48,7 @@ describe.skipIf(browserMissing)('the Stage', () => {
     await page.setViewportSize(SCREENS[0]!);
   }
 
-  it('plays by itself, waits while a node is selected, and plays on after an action', async () => {
+  it('plays by itself, waits while a node is selected, and plays on after an action', NIGHTLY, async () => {
     await poll(() => page.locator('.stage-caption').innerText()).toContain('timed out');
     await page.keyboard.press('3');
     await button('time out now').waitFor();
@@ -90,7 +91,7 @@ describe.skipIf(browserMissing)('the Stage', () => {
     await onEachScreen(async () => expect(await covered(page, `.settings :is(${CONTROLS})`, true)).toEqual([]));
   });
 
-  it('leaves the link to the next run alone while that run loads', async () => {
+  it('leaves the link to the next run alone while that run loads', NIGHTLY, async () => {
     await follow(page, '#scenario=raft/happy-path&seed=1&view=stage&at=1000000');
     await poll(() => page.url()).toContain('runtimeVersion');
     const next = '#scenario=paxos/intro';
@@ -104,7 +105,7 @@ describe.skipIf(browserMissing)('the Stage', () => {
     expect(hash).toBe(next);
   });
 
-  it('keeps a request to a busy client when a crash is added next', async () => {
+  it('keeps a request to a busy client when a crash is added next', NIGHTLY, async () => {
     await follow(page, '#scenario=raft/happy-path&seed=1&set.until=1500ms&view=stage&at=1000000');
     await page.keyboard.press('a');
     await page.getByRole('combobox', { name: 'request' }).selectOption('write');
@@ -116,7 +117,7 @@ describe.skipIf(browserMissing)('the Stage', () => {
     await poll(() => decodeURIComponent(page.url())).toMatch(/"value":901.*"do":"crash"/);
   });
 
-  it('shows all five Raft logs and covers no control', async () => {
+  it('shows all five Raft logs and covers no control', NIGHTLY, async () => {
     await follow(page, '#scenario=raft/intro&view=stage&at=600000');
     await onEachScreen(async () => {
       expect(await page.locator('[data-log]:visible').count()).toBe(5);

@@ -3,6 +3,7 @@ import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Workplace } from '../host/cli/workplace.js';
+import { NIGHTLY } from '../optional.js';
 import {
   browserMissing,
   follow,
@@ -70,7 +71,7 @@ describe.skipIf(browserMissing)('the Stage in class', () => {
     ]);
   });
 
-  it('plays Two Generals through to its lesson', async () => {
+  it('plays Two Generals through to its lesson', NIGHTLY, async () => {
     await follow(page, '#scenario=two-generals/intro&view=stage&at=119000');
     await button('Play').click();
     await page.getByText('slow motion').waitFor();
@@ -144,7 +145,7 @@ describe.skipIf(browserMissing)('the Stage in class', () => {
     expect(frames.at(-1)!.behindCaption).not.toEqual(DARK_PANEL);
   });
 
-  it('copies an iframe that shows the same run, with its interventions', async () => {
+  it('copies an iframe that shows the same run, with its interventions', NIGHTLY, async () => {
     await follow(page, '#scenario=raft/intro&set.until=400ms&view=stage&at=200000&node=n3');
     await button('crash').click();
     await caption('n3 crashes');
@@ -160,7 +161,7 @@ describe.skipIf(browserMissing)('the Stage in class', () => {
       .waitFor();
   });
 
-  it('uses the narration of the manual’s example, also after an intervention', async () => {
+  it('uses the narration of the manual’s example, also after an intervention', NIGHTLY, async () => {
     const manual = readFileSync(new URL('../../docs/reference/handlers.md', import.meta.url), 'utf8');
     writeFileSync(place.path('rumour.ts'), /\/\/ rumour\.ts.*?(?=```)/s.exec(manual)![0]);
     writeFileSync(

@@ -16,6 +16,7 @@ import {
 import { outcomeOf, type ShrinkOutcome } from '../../../analysis/diagnosis/shrink/outcome.js';
 import { defineScenario, type Scenario } from '../../../harness/index.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
+import { NIGHTLY } from '../../optional.js';
 
 /** Five nodes are partitioned. On the minority side, a duplicated vote elects a second leader. */
 const repro = readRepro(
@@ -194,7 +195,7 @@ it('shows a timer that a node forgot to set again', async () => {
   expect(says).toContain('n2: timer check fires; nothing changes, and the timer is not set again');
 });
 
-it('flags the decisive message in a liveness violation', async () => {
+it('flags the decisive message in a liveness violation', NIGHTLY, async () => {
   const { says } = await explained('raft-credits-refused-snapshot');
   expect(says).toMatch(/n3 → n1 {2}InstallSnapshotReply \(term 3, .*\), decisive; n1: progress.n3.matchIndex = 2/);
 });

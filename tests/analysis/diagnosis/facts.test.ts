@@ -17,6 +17,7 @@ import { locatedSuspects, withSourceFiles } from '../../../host/workers/jobs/ste
 import { inMacrotask } from '../../../programs/index.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
 import { runPrograms, scenarioOf } from '../../programs/programs.js';
+import { sampled } from '../../optional.js';
 
 function storedRepro(file: string): Repro {
   return readRepro(readFileSync(new URL(file, import.meta.url), 'utf8'), file);
@@ -45,7 +46,7 @@ async function reportOfDraft(protocol: string, name: string) {
 }
 
 describe('the claims of a report', () => {
-  it.each(readdirSync(new URL('minima', import.meta.url)))('are true for %s', async (file) => {
+  it.each(sampled(readdirSync(new URL('minima', import.meta.url)), { every: 3 }))('are true for %s', async (file) => {
     expect((await reportOfMinimum(file)).story).not.toBe('');
   });
 

@@ -4,6 +4,7 @@ import { chainOf, makeRepro } from '../../../analysis/diagnosis/index.js';
 import { runScenario } from '../../../harness/index.js';
 import { inMacrotask } from '../../../programs/index.js';
 import { scenarioOf } from '../../programs/programs.js';
+import { NIGHTLY } from '../../optional.js';
 
 // Every member gossips the value, but n2 falls back to an empty snapshot after three seconds.
 const SERVER = `
@@ -79,7 +80,7 @@ const FORGETFUL_SERVER = `
   setInterval(() => peers.forEach((peer) => socket.send('ping', 9, peer)), 10);
   require('http').createServer((_, response) => response.end(isRestarted ? 'unavailable' : 'null')).listen(80);`;
 
-test('quotes the lines in which the members differ after a restart', async () => {
+test('quotes the lines in which the members differ after a restart', NIGHTLY, async () => {
   const scenario = scenarioOf(
     { 'server.js': FORGETFUL_SERVER, 'client.js': CLIENT },
     {

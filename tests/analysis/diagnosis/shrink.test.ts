@@ -17,7 +17,7 @@ import { reproText } from '../../../analysis/diagnosis/repro/repro-text.js';
 import { withSettings, type Scenario, type Settings } from '../../../harness/index.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
 import { SOAK } from '../../checkers/soak.js';
-import { optional } from '../../optional.js';
+import { NIGHTLY, optional, sampled } from '../../optional.js';
 
 /** Several tests shrink the same failure, and so try the same candidates. */
 const outcomes = new Map<string, ReturnType<typeof tryRepro>>();
@@ -72,7 +72,12 @@ const QUICK = [
   'forgets-next-check',
 ];
 
-describe.each(minima.filter(({ bug }) => QUICK.includes(bug!)))('$scenario with $bug', (least) => {
+describe.each(
+  sampled(
+    minima.filter(({ bug }) => QUICK.includes(bug!)),
+    { every: 6 },
+  ),
+)('$scenario with $bug', (least) => {
   it('shrinks to at most 1.5 times the size of the reference repro', async () => {
     const [scenario, found, { repro, faults, operations }] = await shrunk(least.scenario, least.bug!, '1');
     const { faults: needed = [], script = [] } = least.plan!;
@@ -107,13 +112,17 @@ it.each(
     ['raft/stormy-snapshots', 'trusts-log-behind-snapshot', '4'],
     ['multi-paxos/stormy-reconfiguration', 'leaves-window', '1'],
   ].slice(0, SOAK),
-)('escapes a local minimum and reaches the reference size in %s', { timeout: 300_000 }, async (name, bug, seed) => {
-  const { faults: needed = [], script = [] } = minima.find((least) => least.bug === bug)!.plan!;
-  const [, , { faults, operations }] = await shrunk(name, bug, seed, 5_000, UNIFORM);
-  expect(faults + operations).toBeLessThanOrEqual(needed.length + script.length);
-});
+)(
+  'escapes a local minimum and reaches the reference size in %s',
+  { ...NIGHTLY, timeout: 300_000 },
+  async (name, bug, seed) => {
+    const { faults: needed = [], script = [] } = minima.find((least) => least.bug === bug)!.plan!;
+    const [, , { faults, operations }] = await shrunk(name, bug, seed, 5_000, UNIFORM);
+    expect(faults + operations).toBeLessThanOrEqual(needed.length + script.length);
+  },
+);
 
-it('starts by switching to a seed that fails earlier', async () => {
+it('starts by switching to a seed that fails earlier', NIGHTLY, async () => {
   const [scenario, found, { repro }] = await shrunk(
     'raft/stormy-snapshots',
     'trusts-log-behind-snapshot',
@@ -202,7 +211,7 @@ it('gives the same result and run count for any number of workers', async () => 
   expect(await withWorkers(3)).toEqual(await withWorkers(1));
 });
 
-it('uses default choices before the recovery period, and random choices during it', async () => {
+it('uses default choices before the recovery period, and random choices during it', NIGHTLY, async () => {
   const [scenario, , { repro }] = await shrunk('quorum/stormy-small', 'hashes-keys-only', '1', 750, UNIFORM);
   expect(repro.others).toBe('default');
   const lastAsked = Math.max(...repro.plan!.script!.map(({ at }) => at));

@@ -12,6 +12,7 @@ import { locatedFindings } from '../../../host/workers/jobs/step-sources.js';
 import { inMacrotask } from '../../../programs/index.js';
 import { restartOf, scenarioOf } from '../../harness/liveness/systems.js';
 import { scenarioOf as programScenario } from '../../programs/programs.js';
+import { NIGHTLY } from '../../optional.js';
 
 function explained(scenario) {
   return inMacrotask(() => {
@@ -57,7 +58,7 @@ const batcher = {
 };
 
 describe('the steady state of handlers', () => {
-  it('names the field that keeps a replica behind, a healthy peer, and the lost message', async () => {
+  it('names the field that keeps a replica behind, a healthy peer, and the lost message', NIGHTLY, async () => {
     const { text, located } = await witness('small-raft', 'waits-for-snapshot');
     expect(text).toMatch(/repeats: n1 → n3 Heartbeat .* every \d+ ms, answered by HeartbeatReply/);
     expect(text).toContain(
@@ -124,7 +125,7 @@ describe('the steady state of handlers', () => {
     expect(text).toContain('no timer: n1 has had no timer since 1.300 s, when n1 restarts');
   });
 
-  it('follows a request that lacks a quorum to the peer that gets nothing', async () => {
+  it('follows a request that lacks a quorum to the peer that gets nothing', NIGHTLY, async () => {
     const scenario = await loadScenario('bench/first-drafts/small-raft/witnesses/leaks-window.yaml');
     const faults = [...scenario.faults, { do: 'crash', target: 'n2', at: ms(2100) }];
     const { text, report, failure } = await explained({ ...scenario, faults, strict: [], until: ms(5000) });
@@ -133,7 +134,7 @@ describe('the steady state of handlers', () => {
     expect(refutationsOf(report, failure, /no Append from/, 'no Heartbeat from')).not.toEqual([]);
   });
 
-  it('names the line that calls a getter, and only as a guess', async () => {
+  it('names the line that calls a getter, and only as a guess', NIGHTLY, async () => {
     const { located } = await witness('changing-raft', 'removed-never-campaigns');
     const refusal = located.steadyState.facts.find(({ says }) => says.includes('sends no Vote'));
     expect(refusal.position.code).toBe('const own = last(durable);');
@@ -158,7 +159,7 @@ describe('the steady state of handlers', () => {
     expect(refutationsOf(report, failure, /from \d+ to/, 'from 999 to')).not.toEqual([]);
   });
 
-  it('does not blame an outbox that is usually empty', async () => {
+  it('does not blame an outbox that is usually empty', NIGHTLY, async () => {
     const protocol = defineProtocol({
       name: 'outbox',
       durable: () => ({ starts: 0, outbox: [] }),

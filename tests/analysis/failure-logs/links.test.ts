@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { UsageError } from '../../../engine/index.js';
 import { readRecord, relive, summariseLinks } from '../../../analysis/failure-logs/index.js';
+import { NIGHTLY } from '../../optional.js';
 import { errorOf } from './read-trace.js';
 import { SITES, START, MINUTES, mesh, isDuring, summaryOf, NONE } from './link-mesh.js';
 
@@ -133,7 +134,7 @@ describe('bad input', () => {
     expect(errorOf(text)).toMatch(new RegExp(`the file is .*${kind}.*cannot be imported`));
   });
 
-  it('is read or refused, and never crashes a reader', async () => {
+  it('is read or refused, and never crashes a reader', NIGHTLY, async () => {
     const lines = mesh('time,source,target,status,rtt_ms,loss', () => 'up,20,0', SITES, 4).split('\n');
     const cell = fc.constantFrom(
       '',

@@ -8,6 +8,7 @@ import {
   type LinkSummary,
   type ReadOptions,
 } from '../../../analysis/failure-logs/index.js';
+import { NIGHTLY } from '../../optional.js';
 import { errorOf } from './read-trace.js';
 
 const START = 1_772_323_200;
@@ -166,7 +167,7 @@ describe.each([
 it.each([
   ['ping', [...minute((number) => [notice(number)]), ...summary(60)]],
   ['mtr', mtrReports([])],
-])('the output of %s is read or refused, whatever its numbers and its order', async (_, lines) => {
+])('the output of %s is read or refused, whatever its numbers and its order', NIGHTLY, async (_, lines) => {
   const line = fc.nat(lines.length - 1);
   const number = fc.constantFrom('', '0', '1', '-1', '999', '99999999999', '1e308', '0.000001', 'x', '"');
   const edits = fc.array(fc.tuple(line, line, fc.nat(12), number), { maxLength: 8 });

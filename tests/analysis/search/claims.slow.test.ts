@@ -9,6 +9,7 @@ import { addedReach, type Reach } from '../../../harness/reach/reach.js';
 import { expectNoFailure } from '../../../host/api/testing.js';
 import { raft } from '../../../protocols/raft/protocol.js';
 import { canary } from '../../harness/every-field/canary.js';
+import { NIGHTLY, sampled } from '../../optional.js';
 import { smallSystem, store } from './small-systems.js';
 
 const CLIENTS = { count: 2, operations: [{ request: 'ping' }], think: { constant: '30ms' } };
@@ -34,7 +35,7 @@ function expectAllTried(scenario: Scenario, first = 1): void {
 }
 
 describe('any 20 consecutive seeds try every claim', () => {
-  it.each([1, 14, 90_210])('with all claims at once, from seed %d', (first) => {
+  it.each(sampled([1, 14, 90_210], { every: 3 }))('with all claims at once, from seed %d', (first) => {
     const swarm = {
       permanent: true,
       wipes: true,
@@ -47,17 +48,20 @@ describe('any 20 consecutive seeds try every claim', () => {
     expectAllTried(scenarioWith(swarm), first);
   });
 
-  it.each([1, 9, 1000])('with 14 strategies and a claim that few of them draw, from seed %d', (first) => {
+  it.each([1, 9, 1000])('with 14 strategies and a claim that few of them draw, from seed %d', NIGHTLY, (first) => {
     const names = 'dense uniform walk calm phases chaos pressure overtake sweep outlast repeat barrier storage twins';
     expectAllTried(scenarioWith({ strategies: names.split(' '), byzantine: 1, wipes: ['n5'] }), first);
   });
 
-  it.each([{}, { disk: { loseUnsynced: false } }])('if the engine makes the syncs, with %j', (fields) => {
-    const clients = { count: 2, operations: [{ request: 'read' }, { request: 'write' }] };
-    const cluster = { protocol: raft, nodes: 3, until: '4s', progress: '2s', clients, ...fields };
-    const { reorderedWrites: _, ...tolerates } = TOLERATES;
-    expectAllTried(scenarioWith({ tolerates }, cluster));
-  });
+  it.each(sampled([{}, { disk: { loseUnsynced: false } }], { every: 2, from: 1 }))(
+    'if the engine makes the syncs, with %j',
+    (fields) => {
+      const clients = { count: 2, operations: [{ request: 'read' }, { request: 'write' }] };
+      const cluster = { protocol: raft, nodes: 3, until: '4s', progress: '2s', clients, ...fields };
+      const { reorderedWrites: _, ...tolerates } = TOLERATES;
+      expectAllTried(scenarioWith({ tolerates }, cluster));
+    },
+  );
 
   it('with swarm.faultsMax', () => {
     expectAllTried(scenarioWith({ faultsMax: 2, permanent: true, wipes: true, upgrade: UPGRADE, disk: true }));
@@ -94,7 +98,7 @@ it.each([
   [{ nodes: ['n1'] }, 2, ['n2', 'n3', 'n4', 'n5']],
   [{ nodes: ['n1', 'n2'] }, 2, ['n1', 'n2', 'n3', 'n4', 'n5']],
   ['sticky', 1, ['n2', 'n3', 'n4', 'n5']],
-])('a claimed outage leaves a target of the clients, with %j and %d clients', (target, count, victims) => {
+])('a claimed outage leaves a target of the clients, with %j and %d clients', NIGHTLY, (target, count, victims) => {
   const swarm = { permanent: true, families: ['crash'], nodesMin: 5 };
   const scenario = scenarioWith(swarm, { clients: { ...CLIENTS, count, target } });
   const candidates: string[][] = [];

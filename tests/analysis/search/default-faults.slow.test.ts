@@ -4,6 +4,7 @@ import { defineProtocol, ms } from '../../../engine/index.js';
 import { defineScenario, openRun, runScenario } from '../../../harness/index.js';
 import { faultModelNotes } from '../../../harness/run/fault-model-notes.js';
 import { fuzzSeed } from '../../../analysis/search/index.js';
+import { NIGHTLY } from '../../optional.js';
 
 /**
  * Only n1 serves requests. The broken one forgets its value in a restart.
@@ -84,7 +85,7 @@ function campaign(system, seeds: number, swarm = {}) {
 describe('a sole primary', () => {
   const OUTAGE = { property: 'progress', notes: [expect.stringContaining('set swarm.permanent: false')] };
 
-  it('passes, and the result says that its loss was not checked', () => {
+  it('passes, and the result says that its loss was not checked', NIGHTLY, () => {
     expect(campaign(fixedPrimary(false), 100)).toEqual({
       limits: expect.arrayContaining(['service while n1 stays down']),
     });

@@ -9,6 +9,7 @@ import { fuzzSeed, type SeedOutcome } from '../../../analysis/search/fuzz/fuzz-s
 import { runSwarm } from './run-swarm.js';
 import { readRepro, runRepro } from '../../../analysis/diagnosis/index.js';
 import { reproOf } from '../../../analysis/diagnosis/repro/repro.js';
+import { NIGHTLY, sampled } from '../../optional.js';
 
 const raft = protocolNamed('raft');
 const clients = { count: 3, keys: 2, operations: [{ request: 'read' }, { request: 'write' }] };
@@ -222,7 +223,7 @@ describe('a permanent outage', () => {
     ).toBeUndefined();
   });
 
-  it('does not blame a correct protocol for clients that wait for a crashed node', () => {
+  it('does not blame a correct protocol for clients that wait for a crashed node', NIGHTLY, () => {
     const outages = seeds(500).filter((seed) => drawSwarm(scenario, seed).added.faults?.some(isPermanent));
     expect(outages.length).toBeGreaterThan(40);
     for (const seed of outages) expect(fuzzSeed(scenario, seed, { settings: {} }).verdict, seed).toBe('ok');
@@ -230,10 +231,15 @@ describe('a permanent outage', () => {
 });
 
 describe('with default settings, fuzzing finds', () => {
-  it.each([
-    ['raft/generic', 'forgets-vote'],
-    ['abd/generic', 'counts-replies-of-earlier-lives'],
-  ])('in %s the bug %s, which needs a restart within a round', (name, bug) => {
+  it.each(
+    sampled(
+      [
+        ['raft/generic', 'forgets-vote'],
+        ['abd/generic', 'counts-replies-of-earlier-lives'],
+      ],
+      { every: 2, from: 1 },
+    ),
+  )('in %s the bug %s, which needs a restart within a round', (name, bug) => {
     expect(firstFailure(scenarioNamed(name) as Scenario, 300, bug)?.verdict).toBe('violation');
   });
 });

@@ -8,6 +8,7 @@ import { scenarioNamed } from '../../../scenarios/index.js';
 import { doubtInvariants } from '../../../analysis/search/invariants/doubt-invariants.js';
 import { Workplace } from '../../host/cli/workplace.js';
 import { scenarioOf } from '../../programs/programs.js';
+import { sampled } from '../../optional.js';
 
 const place = new Workplace();
 afterAll(() => place.remove());
@@ -61,9 +62,12 @@ describe('an invariant that can fail is not doubted', () => {
     ['a final check', { atEnd: (_, { nodes }) => (nodes.some((node) => node.volatile.term !== 1) ? 'no' : null) }],
   ])('%s', (_, hooks) => expect(doubtsOf(hooks)).toEqual([]));
 
-  it.each(['raft', 'paxos', 'bully', 'zab', 'quorum', 'two-phase-commit'])('those of %s', (protocol) => {
-    expect(doubtInvariants(scenarioNamed(`${protocol}/stormy`), { runs: 1_000 })).toEqual([]);
-  });
+  it.each(sampled(['raft', 'paxos', 'bully', 'zab', 'quorum', 'two-phase-commit'], { every: 6, from: 1 }))(
+    'those of %s',
+    (protocol) => {
+      expect(doubtInvariants(scenarioNamed(`${protocol}/stormy`), { runs: 1_000 })).toEqual([]);
+    },
+  );
 });
 
 describe('an invariant is doubted', () => {
@@ -109,10 +113,15 @@ describe('an invariant is doubted', () => {
     while (node.volatile.parent !== null) node = world.node(node.volatile.parent);
   };
 
-  it.each([
-    ['returns false instead of a message', { afterStep: (_, node) => node.volatile.term === 1 }],
-    ['only throws or loops on altered states', failsIf(climbToRoot)],
-  ])('if it %s', (_, hooks) => expect(doubtsOf(hooks)).toMatchObject([{ wasSeenToFail: false }]));
+  it.each(
+    sampled(
+      [
+        ['returns false instead of a message', { afterStep: (_, node) => node.volatile.term === 1 }],
+        ['only throws or loops on altered states', failsIf(climbToRoot)],
+      ],
+      { every: 2 },
+    ),
+  )('if it %s', (_, hooks) => expect(doubtsOf(hooks)).toMatchObject([{ wasSeenToFail: false }]));
 
   it.each([
     ['leader', 1],

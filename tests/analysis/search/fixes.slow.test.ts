@@ -16,6 +16,7 @@ import { freedomOf, variationOf } from '../../../analysis/search/fixes/variation
 import { fuzzSeed } from '../../../analysis/search/index.js';
 import { strategyOf } from '../../../analysis/search/strategies/portfolio.js';
 import { RUNTIME_VERSION } from '../../../harness/stored/runtime-version.js';
+import { sampled } from '../../optional.js';
 
 const named = (name: string) => scenarioNamed(name) as Scenario;
 const ABOUT = { format: 'splitbrain-repro', version: 1, scenario: 'raft/stormy', seed: '1' } as const;
@@ -35,12 +36,17 @@ async function shrunkRepro(scenario: Scenario, bug: string, firstSeed: number): 
 }
 
 describe('the shrunk repro of a planted bug', () => {
-  it.each([
-    ['raft/stormy', 'skips-log-check', 1],
-    ['paxos/generic', 'forgets-promise', 36],
-    ['quorum/stormy-small', 'hashes-keys-only', 17],
-    ['bully/stormy-quorum', 'forgets-next-check', 86],
-  ])('in %s fails after longer timeouts, and passes without %s', async (name, bug, firstSeed) => {
+  it.each(
+    sampled(
+      [
+        ['raft/stormy', 'skips-log-check', 1],
+        ['paxos/generic', 'forgets-promise', 36],
+        ['quorum/stormy-small', 'hashes-keys-only', 17],
+        ['bully/stormy-quorum', 'forgets-next-check', 86],
+      ],
+      { every: 4 },
+    ),
+  )('in %s fails after longer timeouts, and passes without %s', async (name, bug, firstSeed) => {
     const scenario = named(name);
     const repro = await shrunkRepro(scenario, bug, firstSeed);
     const slower = { ...scenario, protocol: withHandlerEdit(scenario.protocol, HANDLER_EDITS['longer timeouts']!) };

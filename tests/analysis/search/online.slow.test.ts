@@ -15,6 +15,7 @@ import {
 } from '../../../harness/index.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
 import { Watch } from '../../../harness/check/watch.js';
+import { sampled } from '../../optional.js';
 
 function named(name: string): Scenario {
   const found = scenarioNamed(name);
@@ -25,12 +26,17 @@ function named(name: string): Scenario {
 const SEEDS = Array.from({ length: 8 }, (_, i) => String(i));
 
 describe('checking a history online', () => {
-  it.each([
-    ['raft/happy-path', undefined],
-    ['raft/bug-stale-read', 'serves-stale-reads'],
-    ['multi-paxos/bug-stale-read', 'reads-local'],
-    ['abd/bug-new-old-inversion', undefined],
-  ])('%s: gives the same verdict as offline checking, and does not change passing runs', (name, given) => {
+  it.each(
+    sampled(
+      [
+        ['raft/happy-path', undefined],
+        ['raft/bug-stale-read', 'serves-stale-reads'],
+        ['multi-paxos/bug-stale-read', 'reads-local'],
+        ['abd/bug-new-old-inversion', undefined],
+      ],
+      { every: 2, from: 1 },
+    ),
+  )('%s: gives the same verdict as offline checking, and does not change passing runs', (name, given) => {
     const scenario = named(name);
     const bug =
       given !== undefined && given in scenario.protocol.bugs
@@ -227,7 +233,7 @@ describe('checking properties online', () => {
     ['primary order', inCourseOf('zab/two-leaders', 'zab/bug-missed-proposal'), 'proposes-to-acknowledged'],
   ];
 
-  it.each(changed)(
+  it.each(sampled(changed, { every: 5 }))(
     '%s: stops the run at the event where offline checking finds the violation',
     (property, scenario, bug) => {
       let stopped = 0;

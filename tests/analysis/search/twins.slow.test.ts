@@ -10,6 +10,7 @@ import { makeRepro, writtenOut } from '../../../analysis/diagnosis/index.js';
 import { fuzzSeed, type SeedOutcome } from '../../../analysis/search/index.js';
 import { twins } from '../../../analysis/search/strategies/twins/twins.js';
 import { SOAK } from '../../checkers/soak.js';
+import { NIGHTLY, sampled } from '../../optional.js';
 import { genericWithSwarm } from './generic-with-swarm.js';
 
 const named = (name: string): Scenario => scenarioNamed(name) as Scenario;
@@ -23,12 +24,12 @@ function firstFailure(scenario: Scenario, seeds: number, bug?: string): SeedOutc
 }
 
 describe('fuzzing with twins', () => {
-  it('breaks PBFT with f + 1 Byzantine replicas, but not with f', () => {
+  it('breaks PBFT with f + 1 Byzantine replicas, but not with f', NIGHTLY, () => {
     expect(firstFailure(genericScenario('pbft')!, 8 * SOAK)).toBeUndefined();
     expect(firstFailure(genericWithSwarm('pbft', { byzantine: 2 }), 30)?.strategy).toBe('twins');
   });
 
-  it.each(Object.entries(pbft.bugs))("finds PBFT's %s by default", (bug, { property }) => {
+  it.each(sampled(Object.entries(pbft.bugs), { every: 3 }))("finds PBFT's %s by default", (bug, { property }) => {
     expect(firstFailure(genericScenario('pbft')!, 300, bug)?.property).toBe(property);
   });
 

@@ -5,6 +5,7 @@ import { ms, type AnyProtocol, type SimulationConfig } from '../../../engine/ind
 import { defineScenario } from '../../../harness/index.js';
 import { searchToEnd } from '../../analysis/search/explore/search-to-end.js';
 import { probe, runQuiet } from '../probe.js';
+import { byTier } from '../../optional.js';
 import { EACH_ACTION, execute, handlers, holder, METHODS, sharingHandlers, textOf } from './generated-handlers.js';
 import type { Holder, Places, Statement } from './generated-handlers.js';
 
@@ -111,7 +112,7 @@ describe('a handler behaves in every mode as it does on a plain loop', () => {
   it('with generated handlers', async () => {
     await fc.assert(
       fc.asyncProperty(handlers, async (steps) => expectAgreement(steps)),
-      { seed: 1, numRuns: 200 },
+      { seed: 1, numRuns: byTier(20, 200) },
     );
   });
 
@@ -124,7 +125,7 @@ describe('a handler behaves in every mode as it does on a plain loop', () => {
         const { seen, obstacles } = explored(steps);
         if (obstacles.length === 0) expect(seen, 'explore').toEqual(expected);
       }),
-      { seed: 1, numRuns: 200 },
+      { seed: 1, numRuns: byTier(20, 200) },
     );
   });
 

@@ -9,6 +9,7 @@ import {
   type World,
 } from '../../../engine/index.js';
 import { eventsOf, probe, quiet, runQuiet } from '../probe.js';
+import { NIGHTLY } from '../../optional.js';
 
 /** All nodes write and ping continuously. A node that has lost its data asks its peers for it after 30 ms. */
 const busy = probe({
@@ -166,7 +167,7 @@ describe('a survivable plan', () => {
     expect(faultEvents(faults, 3, { ...config, disk: { syncLatency: { constant: ms(1) } } }).at(-1)).toMatch(/^begin/);
   });
 
-  it('keeps a healthy majority at all times, for any plan', async () => {
+  it('keeps a healthy majority at all times, for any plan', NIGHTLY, async () => {
     const name = (nodes: number) => fc.integer({ min: 1, max: nodes }).map((n) => `n${n}`);
     const some = (nodes: number) =>
       fc.oneof(name(nodes), fc.array(name(nodes), { minLength: 1, maxLength: 3 }), fc.constant({ random: 2 }));

@@ -4,6 +4,7 @@ import { defineScenario, runScenario } from '../../../harness/index.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
 import { fuzzSeed } from '../../../analysis/search/index.js';
 import { assertFailsWithoutGuarantee, dropsMessages, swallowsReplies } from '../../laws/fails-without-guarantee.js';
+import { NIGHTLY } from '../../optional.js';
 
 const protocol = defineProtocol({
   name: 'desk',
@@ -68,7 +69,7 @@ describe('the catalogue', () => {
   it.each([
     { name: 'quorum/hinted-handoff', seed: '880084', lacks: 'a hint' },
     { name: 'multi-paxos/stormy-reconfiguration', seed: '203', lacks: 'a valid configuration' },
-  ])('passes $name if the clients never cause $lacks', ({ name, seed }) => {
+  ])('passes $name if the clients never cause $lacks', NIGHTLY, ({ name, seed }) => {
     expect(fuzzSeed(scenarioNamed(name), seed, { settings: {} }).verdict).toBe('ok');
   });
 

@@ -8,11 +8,13 @@ import { DESIGN_ASSUMPTIONS } from '../../../harness/judge/excuses.js';
 import { lengthFor } from '../../../harness/swarm/plan-frame.js';
 import { mainGaps } from '../../../analysis/report/main-gaps.js';
 import { omittedSearch } from '../../../analysis/search/fuzz/omitted-search.js';
+import { byTier } from '../../optional.js';
 import { NAMINGS, PLANNING_STRATEGIES, plansOf, scenarioOf, setups, SPELLINGS } from './generated-scenarios.js';
 
 const SOAK = Number(process.env['SOAK'] ?? 1);
 
-const holds = (runs, ...property) => fc.assert(fc.property(...property), { seed: 1, numRuns: runs * SOAK });
+const holds = (runs, ...property) =>
+  fc.assert(fc.property(...property), { seed: 1, numRuns: byTier(Math.ceil(runs / 8), runs) * SOAK });
 const namings = fc.constantFrom(...NAMINGS);
 const spellings = fc.constantFrom(...Object.keys(SPELLINGS));
 const STRATEGIES = PLANNING_STRATEGIES.map((strategy) => [strategy.name, strategy]);

@@ -7,6 +7,7 @@ import { defineScenario, runScenario, withSettings } from '../../../harness/inde
 import { mainGaps } from '../../../analysis/report/main-gaps.js';
 import { fuzzSeed } from '../../../analysis/search/index.js';
 import { strategyOf } from '../../../analysis/search/strategies/portfolio.js';
+import { NIGHTLY, sampled } from '../../optional.js';
 
 const hears = (node, peer) => peer === node.id || node.monotonic() - node.volatile.heardAt[peer] < ms(120);
 
@@ -65,14 +66,19 @@ function shortReport(scenario) {
   return Object.fromEntries(mainGaps({ notChecked }, 'campaign').shown.map(({ check, reason }) => [check, reason]));
 }
 
-describe.each([
-  ['named nodes', NAMED],
-  ['a script', { script: [{ at: '1ms', client: 'c1', request: 'read', args: { key: 'x' } }] }],
-  ['a fault', { faults: [PAUSE] }],
-  ['a warm-up', { clients: { ...CLIENTS, warmUp: {}, start: '500ms' } }],
-  ['a list of targets', { clients: { ...CLIENTS, target: NAMED } }],
-  ['swarm.requests', { swarm: { requests: [{ request: 'read', args: { key: 'x' } }] } }],
-])('a scenario with %s', (_, spelling) => {
+describe.each(
+  sampled(
+    [
+      ['named nodes', NAMED],
+      ['a script', { script: [{ at: '1ms', client: 'c1', request: 'read', args: { key: 'x' } }] }],
+      ['a fault', { faults: [PAUSE] }],
+      ['a warm-up', { clients: { ...CLIENTS, warmUp: {}, start: '500ms' } }],
+      ['a list of targets', { clients: { ...CLIENTS, target: NAMED } }],
+      ['swarm.requests', { swarm: { requests: [{ request: 'read', args: { key: 'x' } }] } }],
+    ],
+    { every: 3 },
+  ),
+)('a scenario with %s', (_, spelling) => {
   it('gives each seed the strategy that it has without', () => {
     const strategies = (scenario) => seedsUpTo(80).map((seed) => strategyOf(scenario, seed).strategy.name);
     expect(strategies(scenarioWith(spelling))).toEqual(strategies(scenarioWith({})));
@@ -108,13 +114,16 @@ describe('permanent outages of named nodes', () => {
     expect(failuresIn(fuzz(underMaster(['master', 'r1'], { permanent }), 6))[0].message).toContain('while r1 is down');
   });
 
-  it.each([NAMED, {}])('fail for a single stuck key only with a claim, among the nodes %j', (nodes) => {
-    const read = (node, { ref, args }) => void ((args.key === 'x' || hears(node, 'n2')) && node.reply(ref, null));
-    const clients = { ...CLIENTS, count: 4, keys: 2 };
-    const sharded = (swarm) => walking(scenarioWith({ ...nodes, clients, swarm }, { onRequest: { read } }));
-    expect(failuresIn(fuzz(sharded({}), 20))).toEqual([]);
-    expect(firstFailure(sharded({ permanent: true })).message).toContain('while n2 is down');
-  });
+  it.each(sampled([NAMED, {}], { every: 2 }))(
+    'fail for a single stuck key only with a claim, among the nodes %j',
+    (nodes) => {
+      const read = (node, { ref, args }) => void ((args.key === 'x' || hears(node, 'n2')) && node.reply(ref, null));
+      const clients = { ...CLIENTS, count: 4, keys: 2 };
+      const sharded = (swarm) => walking(scenarioWith({ ...nodes, clients, swarm }, { onRequest: { read } }));
+      expect(failuresIn(fuzz(sharded({}), 20))).toEqual([]);
+      expect(firstFailure(sharded({ permanent: true })).message).toContain('while n2 is down');
+    },
+  );
 
   it.each([[['n1', 'n2', 'n3']], [['oslo', 'paris', 'rome']]])('fail a final check among %j', (nodes) => {
     const invariants = [agreedLeader(({ members }) => members[0], { withinMs: 500 })];
@@ -180,7 +189,7 @@ describe('a walk', () => {
     expect(failuresIn(fuzz(silent, 10))[0]).toMatchObject({ property: 'All Up' });
   });
 
-  it('sometimes repeats all messages late, unless duplicates are ruled out', () => {
+  it('sometimes repeats all messages late, unless duplicates are ruled out', NIGHTLY, () => {
     const repeats = (swarm) =>
       walksOf(scenarioWith({ swarm }), 40).some(({ faults }) => faults.some(({ rule }) => rule?.duplicate === 1));
     expect(repeats({})).toBe(true);

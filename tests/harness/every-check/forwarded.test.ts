@@ -7,6 +7,7 @@ import { historyCheckOf } from '../../../harness/history/history-checks.js';
 import { readHistoryText } from '../../../harness/history/history-text.js';
 import { withRunNote } from '../../../harness/history/write-run-note.js';
 import { defineScenario, runScenario } from '../../../harness/index.js';
+import { byTier, sampled } from '../../optional.js';
 
 /** A stack hides the order of its pushes for a long time, so a search without the routes runs out of steps. */
 const requests = {
@@ -68,7 +69,7 @@ function scenarioOf({ next, batches = false }, forgetsIds = false, until = '1500
   } as never);
 }
 
-describe.each(Object.entries(WAYS))('a service that forwards %s', (_, way) => {
+describe.each(sampled(Object.entries(WAYS), { every: 3 }))('a service that forwards %s', (_, way) => {
   it.each(['1', '2', '3'])('passes with many unknown outcomes, also from its file (seed %s)', (seed) => {
     const { scenario, result, verdict, undecided } = runScenario(scenarioOf(way), { seed });
     expect(result.history.filter(({ type }) => type === 'info').length).toBeGreaterThan(30);
@@ -101,6 +102,6 @@ it('a proposed order never changes a verdict', async () => {
     expect(run.verdict === 'violation').toBe(verdict === 'violation');
     verdicts.add(verdict);
   });
-  await fc.assert(holds, { seed: 1, numRuns: 100 });
+  await fc.assert(holds, { seed: 1, numRuns: byTier(25, 100) });
   expect(verdicts).toEqual(new Set(['ok', 'violation']));
 });

@@ -9,6 +9,7 @@ import { withRunNote } from '../../../harness/history/write-run-note.js';
 import { defineScenario, runScenario, type Scenario, type ScenarioRun } from '../../../harness/index.js';
 import { loadBalancer } from '../../../protocols/load-balancer/protocol.js';
 import { fuzzSeed } from '../../../analysis/search/index.js';
+import { sampled } from '../../optional.js';
 import { ROWS, type Request, type Row } from './rows.js';
 import { serve, services } from './services.js';
 
@@ -147,7 +148,8 @@ describe.each(Object.entries(ROWS))('the %s', (registry, rows) => {
   describe.each(Object.entries(rows))('%s', (name, row) => {
     // Steps have their own keys.
     const hasSteps = row.operations.some(({ args }) => Array.isArray(args));
-    it.each(spellings.filter(([spelling]) => !hasSteps || spelling !== 'several keys'))(
+    const [plain, ...others] = spellings.filter(([spelling]) => !hasSteps || spelling !== 'several keys');
+    it.each([plain, ...sampled(others, { every: 5, from: Object.keys(rows).indexOf(name) })])(
       '%s',
       (spellingName, spelling) => {
         for (const isBroken of [false, true]) {

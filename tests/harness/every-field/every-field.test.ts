@@ -9,7 +9,7 @@ import { defineScenario, type Scenario } from '../../../harness/index.js';
 import { clients } from '../../../harness/schema/clients-schema.js';
 import { scenarioSchema } from '../../../harness/schema/schema.js';
 import { swarm } from '../../../harness/schema/swarm-schema.js';
-import { NIGHTLY } from '../../optional.js';
+import { byTier, sampled } from '../../optional.js';
 import { canary, secondCanary } from './canary.js';
 import { FIELDS_WITHOUT_DEMAND, PLAIN, ROWS, ROWS_OF_PROGRAMS, type Row } from './rows.js';
 
@@ -84,12 +84,16 @@ const problemsIn = (outcomes: readonly SeedOutcome[]): string[] =>
     ...warnings.filter(({ isQuestion }) => isQuestion).map((question) => `seed ${seed}: ${question.message}`),
   ]);
 
-function expectRow(field: string, { bug, under, without = {} }: Row, spelling: Spelling): void {
+function expectFailure(field: string, { bug, under }: Row, spelling: Spelling): void {
   const scenario = scenarioOf(spelling, under);
-  const claims = claimsOf(scenario).map(({ setting }) => setting);
-  const isClaim = claims.some((setting) => field.startsWith(setting));
+  const isClaim = claimsOf(scenario).some(({ setting }) => field.startsWith(setting));
   const broken = campaign(scenario, isClaim ? SEEDS.claim : SEEDS.permission, bug).at(-1)!;
   expect(broken.verdict, 'the broken system').toBe('violation');
+}
+
+function expectControlsToPass({ bug, under, without = {} }: Row, spelling: Spelling): void {
+  const scenario = scenarioOf(spelling, under);
+  const claims = claimsOf(scenario).map(({ setting }) => setting);
   expect(problemsIn(campaign(scenarioOf(spelling, without), SEEDS.claim, bug)), 'without the field').toEqual([]);
   const twin = campaign(scenario, SEEDS.claim);
   expect(problemsIn(twin), 'the correct twin').toEqual([]);
@@ -100,6 +104,10 @@ describe.each(Object.entries(ROWS).map(([field, row], index) => ({ field, row, i
   const { field, row, index } = given;
   // Only numbered nodes can vary in number.
   const spellings = SPELLINGS.filter(({ nodes }) => field !== 'swarm.nodesMin' || typeof nodes === 'number');
-  for (const [i, spelling] of spellings.entries())
-    it(JSON.stringify(spelling), i === index % spellings.length ? {} : NIGHTLY, () => expectRow(field, row, spelling));
+  // The default tier tries one spelling of each field, and the slower controls of every fifth field.
+  const hasControls = byTier(index % 5 === 0, true);
+  it.each(sampled(spellings, { every: spellings.length, from: index }))('%j', (spelling) => {
+    expectFailure(field, row, spelling);
+    if (hasControls) expectControlsToPass(row, spelling);
+  });
 });

@@ -5,6 +5,7 @@ import { runScenario, withSettings, type Scenario } from '../../../harness/index
 import { simulationConfig } from '../../../harness/run/run.js';
 import { StateError } from '../../../harness/schema/state/state-lines.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
+import { byTier } from '../../optional.js';
 import { given, runGiven } from './given-scenario.js';
 
 const PROTOCOLS = ['raft', 'paxos', 'zab', 'quorum'];
@@ -228,7 +229,7 @@ describe.each(PROTOCOLS)('the notation of %s', (protocol) => {
         expect(error.message).toMatch(/line \d.*(expected|unknown)/);
       }
     });
-    await fc.assert(property, { seed: 1, numRuns: 120 });
+    await fc.assert(property, { seed: 1, numRuns: byTier(20, 120) });
   });
 });
 

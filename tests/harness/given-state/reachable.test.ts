@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Scenario } from '../../../harness/index.js';
 import { withGivenState } from '../../../harness/schema/state/expand-state.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
-import { NIGHTLY } from '../../optional.js';
+import { byTier, NIGHTLY, sampled } from '../../optional.js';
 import { runGiven } from './given-scenario.js';
 import {
   paxosStates,
@@ -86,13 +86,18 @@ function missedFraction(protocol: string, reachable: readonly Lines[], lineOf: (
   return missed.length / unreachable.length;
 }
 
-describe.each([
-  { name: 'Raft', protocol: 'raft', enumerate: raftEnumeration },
-  { name: 'Paxos', protocol: 'paxos', enumerate: paxosEnumeration },
-  { name: 'Zab', protocol: 'zab', enumerate: zabEnumeration },
-  { name: 'version numbers', protocol: 'quorum', enumerate: versionEnumeration },
-  { name: 'vector clocks', protocol: 'quorum', enumerate: clockEnumeration },
-])('the written states of $name', ({ protocol, enumerate }) => {
+describe.each(
+  sampled(
+    [
+      { name: 'Raft', protocol: 'raft', enumerate: raftEnumeration },
+      { name: 'Paxos', protocol: 'paxos', enumerate: paxosEnumeration },
+      { name: 'Zab', protocol: 'zab', enumerate: zabEnumeration },
+      { name: 'version numbers', protocol: 'quorum', enumerate: versionEnumeration },
+      { name: 'vector clocks', protocol: 'quorum', enumerate: clockEnumeration },
+    ],
+    { every: 4 },
+  ),
+)('the written states of $name', ({ protocol, enumerate }) => {
   /** The enumeration sorts the lines, but their order can matter to the choice of omitted values. */
   const rotated = (lines: Lines, turn: number): Lines => lines.map((_, i) => lines[(i + turn) % lines.length]!);
 
@@ -108,7 +113,8 @@ describe.each([
 
   it('are possible if reachable, and at least 95 % of the others are impossible, in a sample', () => {
     const { reachable, unreachable } = enumerate();
-    expectAgreement({ reachable: sampleOf(reachable, 1_500), unreachable: sampleOf(unreachable, 1_500) });
+    const count = byTier(400, 1_500);
+    expectAgreement({ reachable: sampleOf(reachable, count), unreachable: sampleOf(unreachable, count) });
   });
 
   it('agree in the same way over the whole enumeration', NIGHTLY, () => expectAgreement(enumerate()));
@@ -123,7 +129,7 @@ describe('Raft', () => {
     isLeader ? 'leader' : '',
   ];
 
-  it('passes every reachable set of three or five logs', () => {
+  it('passes every reachable set of three or five logs', NIGHTLY, () => {
     expectPossible(
       'raft',
       [...threeLogs, ...raftLogs(5, 4, 2)].map((logs) => logs.map(raftLine)),
@@ -143,7 +149,7 @@ describe('Raft', () => {
     expectPossible('raft', withOmissions(states.map((servers) => servers.map(clausesOf))));
   });
 
-  it('says that a state needs an unseen leader only if its own leaders cannot reach it', () => {
+  it('says that a state needs an unseen leader only if its own leaders cannot reach it', NIGHTLY, () => {
     const bounds = { servers: 3, terms: 5, entryTermMax: 4, lengthMax: 2, hasCommits: false };
     const linesOf = (servers: readonly RaftServer[]): Lines => servers.map((one) => clausesOf(one).join(', ')).sort();
     const flagged = raftStates(bounds).filter(
@@ -194,7 +200,7 @@ describe('Zab', () => {
     );
   });
 
-  it('passes reachable states, whichever of their epochs are given', () => {
+  it('passes reachable states, whichever of their epochs are given', NIGHTLY, () => {
     const states = [...sampleOf(threeNodes, 2_000), ...sampleOf(zabStates(5, 2, 2), 500)].map((nodes) =>
       nodes.map(({ history, epoch, promised }) => [lineOf(history), `epoch ${epoch}`, `promised ${promised}`]),
     );
@@ -206,16 +212,20 @@ describe('Zab', () => {
   });
 });
 
-it('passes the reachable states of three or five Paxos acceptors, whichever of their promises are given', () => {
-  const all = [...paxosStates(3, 4, ['X', 'Y', 'Z']), ...paxosStates(5, 3, ['X', 'Y'])];
-  const states = sampleOf(all, 4_000).map((acceptors) =>
-    acceptors.map(({ promised, ballot, value }) => [
-      ballot === 0 ? '-' : `accepted ${value} in ${ballot}`,
-      `promised ${promised || 'none'}`,
-    ]),
-  );
-  expectPossible('paxos', withOmissions(states));
-});
+it(
+  'passes the reachable states of three or five Paxos acceptors, whichever of their promises are given',
+  NIGHTLY,
+  () => {
+    const all = [...paxosStates(3, 4, ['X', 'Y', 'Z']), ...paxosStates(5, 3, ['X', 'Y'])];
+    const states = sampleOf(all, 4_000).map((acceptors) =>
+      acceptors.map(({ promised, ballot, value }) => [
+        ballot === 0 ? '-' : `accepted ${value} in ${ballot}`,
+        `promised ${promised || 'none'}`,
+      ]),
+    );
+    expectPossible('paxos', withOmissions(states));
+  },
+);
 
 describe('the quorum store', () => {
   it('passes the reachable vector clocks of three writes', () => {

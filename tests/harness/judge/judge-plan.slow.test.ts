@@ -17,6 +17,7 @@ import { runSwarm } from '../../analysis/search/run-swarm.js';
 import { attempt } from '../../../analysis/search/mutate/trial.js';
 import { planOf } from '../../../analysis/search/strategies/plan-of.js';
 import { storedFailure } from '../../../analysis/search/strategies/stored-plan.js';
+import { byTier } from '../../optional.js';
 import { backOff, needsPeer, slowQueue, soleServer, unreplicatedShard } from './excusable-systems.js';
 
 const RESTART = { do: 'crash', target: 'all', at: ms(60), for: ms(10) };
@@ -179,7 +180,7 @@ describe('all commands agree', () => {
       };
       expect(dissenters(answers, verdict === 'violation')).toEqual([]);
     };
-    await fc.assert(fc.property(cases, seeds, bugs, agree), { seed: 1, numRuns: 40 });
+    await fc.assert(fc.property(cases, seeds, bugs, agree), { seed: 1, numRuns: byTier(10, 40) });
     expect(verdicts).toEqual(new Set(['ok', 'violation']));
   });
 
@@ -192,7 +193,7 @@ describe('all commands agree', () => {
       const mutate = attempt(scenario, { seed, both: false }, {}).verdict === 'violation';
       expect(dissenters({ mutate, ...(repro && failuresOf(scenario, repro)) }, verdict === 'violation')).toEqual([]);
     };
-    await fc.assert(fc.property(cases, seeds, bugs, agree), { seed: 1, numRuns: 60 });
+    await fc.assert(fc.property(cases, seeds, bugs, agree), { seed: 1, numRuns: byTier(15, 60) });
     expect(verdicts).toEqual(new Set(['ok', 'violation']));
   });
 

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { fuzzSeed } from '../../../analysis/search/index.js';
 import { defineProtocol, ms } from '../../../engine/index.js';
 import { defineScenario } from '../../../harness/index.js';
+import { sampled } from '../../optional.js';
 
 /** The first node copies each write to a backup, and replaces a silent backup by the other node. */
 const withSpare = defineProtocol({
@@ -35,10 +36,15 @@ const withSpare = defineProtocol({
   },
 });
 
-describe.each([
-  [3, '["n2", "n3"]'],
-  [['primary', 'backup', 'spare'], '["backup", "spare"]'],
-])('with the nodes %j', (nodes, claim) => {
+describe.each(
+  sampled(
+    [
+      [3, '["n2", "n3"]'],
+      [['primary', 'backup', 'spare'], '["backup", "spare"]'],
+    ],
+    { every: 2 },
+  ),
+)('with the nodes %j', (nodes, claim) => {
   function campaign(bug?: string, permanent?: string[]) {
     const scenario = defineScenario({
       name: 'spare',

@@ -10,6 +10,7 @@ import {
 } from '../../../harness/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 import { fuzzKeptSeed } from '../../analysis/search/kept-seed.js';
+import { NIGHTLY } from '../../optional.js';
 
 /** Returns a scenario with a `progress` check, whose time limit starts with the recovery period. */
 
@@ -58,7 +59,7 @@ describe('the recovery period', () => {
     expect(fuzzKeptSeed(named('zab/late-followers'), '500012')).toMatchObject({ verdict: 'ok' });
   });
 
-  it('does not stop swarms from finding a system that stalls forever', () => {
+  it('does not stop swarms from finding a system that stalls forever', NIGHTLY, () => {
     const storm = named('raft/stormy');
     const options = { bug: 'keeps-old-vote', warnings: false };
     const found = ['1', '2', '3', '4', '5', '6'].map(

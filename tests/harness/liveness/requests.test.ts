@@ -3,6 +3,7 @@ import { expectNoFailure } from '../../../host/api/testing.js';
 import { runRepro } from '../../../analysis/diagnosis/index.js';
 import { defineProtocol, ms, seconds } from '../../../engine/index.js';
 import { runScenario } from '../../../harness/index.js';
+import { NIGHTLY } from '../../optional.js';
 import { campaign, fuzz, lossOf, relay, restartOf, run, scenarioOf, seeds, shop, shrunk } from './systems.js';
 
 describe('a service that needs a node which stays down', () => {
@@ -144,7 +145,7 @@ it('a stuck service is not shrunk to a late one', async () => {
 it.each([
   ['service', ['read', 'write']],
   ['kind of request', ['write']],
-])('a stuck %s is not shrunk to one that is served only near the end of the budget', async (_, blocked) => {
+])('a stuck %s is not shrunk to one that is served only near the end of the budget', NIGHTLY, async (_, blocked) => {
   // No timer announces the end of the first outage, so a brief continuation takes it for permanent.
   const outages = [0, seconds(120), Infinity];
   const serve =

@@ -14,6 +14,7 @@ import { LoadSearch } from '../../../host/tasks/capacity/load-search.js';
 import { latencyPicture } from '../../../analysis/report/text/latency-lines.js';
 import { BOTTLENECKS, DISTURBANCES, loadedTo } from './queueing-systems.js';
 import { yamlText } from '../yaml-text.js';
+import { sampled } from '../../optional.js';
 
 const server = (options: object, more: object = {}): object => ({ protocol: 'app-server', options, ...more });
 /** Serves 100 requests per second. */
@@ -34,7 +35,7 @@ function run(fields: object, options: Partial<RunOptions> = {}): ScenarioRun {
   return runScenario(system(fields), { seed: '1', executionMode: 'direct', ...options });
 }
 
-it.each(BOTTLENECKS)(
+it.each(sampled(BOTTLENECKS, { every: 4, from: 1 }))(
   'generated systems that are limited by their %s agree with queueing theory',
   async (bottleneck) => {
     const systems = fc.record({
@@ -133,10 +134,15 @@ describe('growing queues', () => {
   ])('ignores %s', (_, fields) => expect(found(fields)).toEqual([]));
 });
 
-it.each([
-  ['5s', '15s'],
-  ['1s', '6s'],
-])('capacity is at most that of the CPU, with the timeout %s in a run of %s', (timeout, until) => {
+it.each(
+  sampled(
+    [
+      ['5s', '15s'],
+      ['1s', '6s'],
+    ],
+    { every: 2, from: 1 },
+  ),
+)('capacity is at most that of the CPU, with the timeout %s in a run of %s', (timeout, until) => {
   const load = { spikes: [{ at: '1s', for: '500ms', factor: 2 }] };
   const search = new LoadSearch(['1'], undefined);
   for (let rates = [60]; rates.length > 0; rates = search.nextRates())

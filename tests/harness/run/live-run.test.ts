@@ -4,13 +4,14 @@ import { makeRepro, readRepro } from '../../../analysis/diagnosis/index.js';
 import { openRun, runScenario, simulationConfig, type Scenario } from '../../../harness/index.js';
 import { catalogue, scenarioNamed } from '../../../scenarios/index.js';
 import { assertTravelsInTime } from '../../laws/index.js';
+import { NIGHTLY, sampled } from '../../optional.js';
 
 const storms = catalogue.filter(
   (entry): entry is Scenario => entry.kind === 'scenario' && /^[^/]+\/(.+\/)?stormy$/.test(entry.name),
 );
 
 describe('every protocol can be rewound', () => {
-  it.each(storms.map((storm) => [storm.name, storm] as const))('%s', (_, storm) => {
+  it.each(sampled(storms, { every: 8 }).map((storm) => [storm.name, storm] as const))('%s', (_, storm) => {
     const config = simulationConfig(storm, { seed: '7' });
     // Stop early: this is long enough to include a few faults, and running the whole storm would test nothing more.
     assertTravelsInTime({ ...config, until: Math.min(config.until, seconds(3)) }, 6);
@@ -40,7 +41,7 @@ describe('a run with manual interventions', () => {
     expect(runScenario(scenario, { seed, ...(interventions && { interventions }) }).result.digest).toBe(repro.digest);
   });
 
-  it('has its properties checked like a normal run', () => {
+  it('has its properties checked like a normal run', NIGHTLY, () => {
     const judged = catalogue.filter(
       (entry): entry is Scenario => entry.kind === 'scenario' && entry.properties !== undefined,
     );

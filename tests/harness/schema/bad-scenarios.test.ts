@@ -4,6 +4,7 @@ import { readYamlScenario, ScenarioFileError, withSettings, type Scenario } from
 import { catalogue } from '../../../scenarios/index.js';
 import { nearest } from '../../../harness/nearest.js';
 import { UsageError } from '../../../engine/index.js';
+import { NIGHTLY } from '../../optional.js';
 
 const good = `name: mine
 summary: A leader crashes.
@@ -174,7 +175,7 @@ describe('--set', () => {
   ])('%s=%s is rejected', (path, value, message) => {
     expect(() => withSettings(scenario, { [path]: value })).toThrow(message);
   });
-  it('throws only UsageError', async () => {
+  it('throws only UsageError', NIGHTLY, async () => {
     const part = fc.oneof(
       fc.constantFrom('network', 'loss', 'faults', '0', 'clients', 'constructor', 'options', 'nodes'),
       fc.string(),

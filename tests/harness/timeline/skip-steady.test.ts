@@ -7,6 +7,7 @@ import { simulationConfig, type Scenario } from '../../../harness/index.js';
 import { skipSteady } from '../../../harness/timeline/skip-steady.js';
 import { TimeScale } from '../../../harness/timeline/time-scale.js';
 import { measureScenario } from '../../../host/tasks/study/measure-scenario.js';
+import { byTier, NIGHTLY, sampled } from '../../optional.js';
 import { crash, schedules, store } from './stores.js';
 
 const measure = (scenario: Scenario, skipsSteady = true, outageAfter?: number) =>
@@ -34,22 +35,25 @@ it('returns a scenario that repeats the pilot run', async () => {
       simulation.goTo({ time: pilotEnd.time });
       expect(simulation.digest).toBe(pilotEnd.digest);
     }),
-    { seed: 1, numRuns: 12 },
+    { seed: 1, numRuns: byTier(2, 12) },
   );
 });
 
 describe('against a full simulation', () => {
   const faults = [crash('n1', 20_000, 90_000), crash('n2', 50_000, 100_000), crash('n3', 149_900, 30_000)];
 
-  it.each(['raft', 'viewstamped-replication'])('has the same metrics for %s', (protocol) => {
-    const [shortened, full] = [true, false].map((skips) => measure(store(protocol, '200s', faults), skips));
-    expect(downtime(shortened!) / downtime(full!)).toBeCloseTo(1, 1);
-    expect(shortened!.service!.quorumTime).toBeCloseTo(full!.service!.quorumTime!, 3);
-    expect(shortened!.service!.stopped?.cause).toBe(full!.service!.stopped?.cause);
-    for (const metric of ['availability', 'silence', 'p50'])
-      expect(shortened!.values[metric]! / full!.values[metric]!, metric).toBeCloseTo(1, 1);
-    expect(Math.abs(shortened!.values['throughput']! / full!.values['throughput']! - 1)).toBeLessThan(0.15);
-  });
+  it.each(sampled(['raft', 'viewstamped-replication'], { every: 2, from: 1 }))(
+    'has the same metrics for %s',
+    (protocol) => {
+      const [shortened, full] = [true, false].map((skips) => measure(store(protocol, '200s', faults), skips));
+      expect(downtime(shortened!) / downtime(full!)).toBeCloseTo(1, 1);
+      expect(shortened!.service!.quorumTime).toBeCloseTo(full!.service!.quorumTime!, 3);
+      expect(shortened!.service!.stopped?.cause).toBe(full!.service!.stopped?.cause);
+      for (const metric of ['availability', 'silence', 'p50'])
+        expect(shortened!.values[metric]! / full!.values[metric]!, metric).toBeCloseTo(1, 1);
+      expect(Math.abs(shortened!.values['throughput']! / full!.values['throughput']! - 1)).toBeLessThan(0.15);
+    },
+  );
 
   it('waits for a slow failover, and counts it once', () => {
     const options = { electionTimeoutMsMin: 6_000, electionTimeoutMsMax: 7_000 };
@@ -58,7 +62,7 @@ describe('against a full simulation', () => {
     expect(outages).toMatchObject([{ count: 1, length: expect.closeTo(seconds(6.5), -6.3) as number }]);
   });
 
-  it('samples hours of loss, in which most seconds are quiet', () => {
+  it('samples hours of loss, in which most seconds are quiet', NIGHTLY, () => {
     const clients = { count: 2, think: '200ms', operations: [{ request: 'write' }], retry: true };
     const lossy = (until: string): Scenario =>
       store('raft', until, [{ do: 'link', from: 'all', to: 'all', rule: { loss: 0.2 }, at: 0, for: until }], {
@@ -69,7 +73,7 @@ describe('against a full simulation', () => {
     expect(Math.abs(downtime(shortened) / (20 * downtime(full)) - 1)).toBeLessThan(0.3);
   });
 
-  it('samples a store that serves only some keys, and says so', () => {
+  it('samples a store that serves only some keys, and says so', NIGHTLY, () => {
     const clients = { count: 2, keys: 6, operations: [{ request: 'read' }], target: 'random', timeout: '500ms' };
     const twoDown = [crash('n1', 5_000, HOUR_MS), crash('n2', 5_000, HOUR_MS)];
     const partial = (until: string): Scenario => store('quorum', until, twoDown, { nodes: 5, clients });
@@ -80,7 +84,7 @@ describe('against a full simulation', () => {
   });
 });
 
-it('approaches the closed form for a majority of independent nodes', () => {
+it('approaches the closed form for a majority of independent nodes', NIGHTLY, () => {
   // Each of three nodes is up with the probability p = 0.6, so a majority is up with p³ + 3p²(1 − p) = 0.648.
   const laws = { up: exponentialWithMean(6_000), down: exponentialWithMean(4_000) };
   const trace = readRecord([...generateRecord(laws, 3, 1_500_000, '1')].join('\n'), 'generated.csv');

@@ -10,6 +10,7 @@ import { catalogue, scenarioNamed } from '../../../scenarios/index.js';
 import { store } from './stores.js';
 import type { SessionClient } from '../../../engine/index.js';
 import { checkProperty } from '../../check-property.js';
+import { NIGHTLY, sampled } from '../../optional.js';
 
 /** Counts the faults and operations in a run. */
 function sizeOf({ plan }: Pick<OneRun, 'plan'>): number {
@@ -42,7 +43,7 @@ describe('runs', () => {
   it('are valid for every scenario in the catalogue', async () => {
     const scenarios = catalogue.filter((one) => one.kind === 'scenario');
     expect(scenarios).not.toHaveLength(0);
-    for (const scenario of scenarios) {
+    for (const scenario of sampled(scenarios, { every: 10 })) {
       for (const { plan } of await fc.sample(runs(scenario), { seed: 1, numRuns: 1 })) {
         const run: OneRun = { seed: '1', plan: { ...plan!, until: '1ms' } };
         expect(() => expectHolds(scenario, run), scenario.name).not.toThrow();
@@ -62,7 +63,7 @@ describe('runs', () => {
 
   it(
     'are shrunk by fast-check to about the size that `shrink` reaches for the same bug',
-    { timeout: 300_000 },
+    { ...NIGHTLY, timeout: 300_000 },
     async () => {
       const bug = 'forgets-registers';
       // `expectHolds` would also explain every failing candidate, and only the last explanation is ever read.

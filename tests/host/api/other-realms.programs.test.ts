@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Workplace } from '../cli/workplace.js';
 import { lacksPackages, PACKAGES } from '../../programs/test-packages.js';
+import { NIGHTLY, sampled } from '../../optional.js';
 
 // Jest and vitest's vm pools load each test file, and the packages that it imports, in a `node:vm` context.
 
@@ -70,7 +71,7 @@ it.skipIf(lacksPackages)('works in Jest with CommonJS', { timeout: PATIENCE_MS }
   expect(outputOf(...JEST, 'required')).toContain('7 passed');
 });
 
-it.skipIf(lacksPackages)('works in Jest with ES modules', { timeout: PATIENCE_MS }, () => {
+it.skipIf(lacksPackages)('works in Jest with ES modules', { ...NIGHTLY, timeout: PATIENCE_MS }, () => {
   place.write(
     'imported.test.mjs',
     `${IMPORTS} import cases from './cases.cjs'; const mocks = import.meta.jest; ${ES_CASES}`,
@@ -78,7 +79,7 @@ it.skipIf(lacksPackages)('works in Jest with ES modules', { timeout: PATIENCE_MS
   expect(outputOf('--experimental-vm-modules', ...JEST, 'imported')).toContain('11 passed');
 });
 
-it.each(['vmThreads', 'vmForks'])("works in vitest's %s", { timeout: PATIENCE_MS }, (pool) => {
+it.each(sampled(['vmThreads', 'vmForks'], { every: 2 }))("works in vitest's %s", { timeout: PATIENCE_MS }, (pool) => {
   place.write(
     'vitest.config.mjs',
     'export default { test: { globals: true, testTimeout: 0, server: { deps: { external: [/dist|cases/] } } } };',

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { NIGHTLY, sampled } from '../../optional.js';
 import { toyScenario, Workplace } from './workplace.js';
 
 // The pool reads this variable once, so set it before the command is loaded.
@@ -31,6 +32,31 @@ describe('misbehaving protocols', () => {
       { onMessage: 'node.send(from, { type: "Ping", f: () => 1 });' },
       /plain-data .*the function f at f/,
     ],
+    [
+      "throw in an invariant's memory",
+      { more: anInvariant('memory() { throw new Error("boom"); }, afterStep() {}') },
+      /no-exceptions the invariant "L" threw Error: boom/,
+    ],
+    [
+      'throw a value that cannot be printed',
+      { onMessage: 'throw Object.create(null);' },
+      /onMessage\.Ping .* cannot be converted to a string/,
+    ],
+    [
+      'exit the process',
+      { onMessage: 'process.exit(0);' },
+      /onMessage\.Ping at n\d threw Error: protocol code must not call process\.exit/,
+    ],
+    ['wait', { onMessage: FOR_EVER_ASLEEP }, /onMessage\.Ping .* is blocked/],
+    [
+      'leave an unhandled rejection behind',
+      { onMessage: 'Promise.reject(Object.create(null));' },
+      /no-waiting .* cannot be converted to a string/,
+    ],
+  ])('%s', async (_, change, message) => expect(await outcome(change)).toEqual([1, expect.stringMatching(message)]));
+
+  // Each of these waits for the watchdog.
+  const loops = [
     [
       'loop in an invariant',
       {
@@ -66,28 +92,10 @@ describe('misbehaving protocols', () => {
       { more: anInvariant(`memory: () => ({}), afterStep() {}, atEnd() { ${LOOP} }`) },
       /the invariant "L" is stuck in a loop/,
     ],
-    [
-      "throw in an invariant's memory",
-      { more: anInvariant('memory() { throw new Error("boom"); }, afterStep() {}') },
-      /no-exceptions the invariant "L" threw Error: boom/,
-    ],
-    [
-      'throw a value that cannot be printed',
-      { onMessage: 'throw Object.create(null);' },
-      /onMessage\.Ping .* cannot be converted to a string/,
-    ],
-    [
-      'exit the process',
-      { onMessage: 'process.exit(0);' },
-      /onMessage\.Ping at n\d threw Error: protocol code must not call process\.exit/,
-    ],
-    ['wait', { onMessage: FOR_EVER_ASLEEP }, /onMessage\.Ping .* is blocked/],
-    [
-      'leave an unhandled rejection behind',
-      { onMessage: 'Promise.reject(Object.create(null));' },
-      /no-waiting .* cannot be converted to a string/,
-    ],
-  ])('%s', async (_, change, message) => expect(await outcome(change)).toEqual([1, expect.stringMatching(message)]));
+  ];
+  it.each(sampled(loops, { every: 6 }))('%s', async (_, change, message) =>
+    expect(await outcome(change)).toEqual([1, expect.stringMatching(message)]),
+  );
 
   it.each([
     [
@@ -148,7 +156,7 @@ describe('misbehaving protocols', () => {
     ]);
   });
 
-  it('are not blamed for the readings that they only log', async () => {
+  it('are not blamed for the readings that they only log', NIGHTLY, async () => {
     const onMessage = `${LOGS} node.durable.seen = Date.now();`;
     const [status, text] = await outcome({ onMessage }, ['verify', '--seeds', '1']);
     expect([status, String(text).match(/(?<=of )\S+( Date\(\))?(?= at)/g)]).toEqual([1, ['Date.now']]);
@@ -172,7 +180,7 @@ describe('misbehaving protocols', () => {
     expect((await place.run(['replay', 'cycle.jsonl'])).status).toBe(1);
   });
 
-  it('that loop in a schedule of phases get a repro with its steps', async () => {
+  it('that loop in a schedule of phases get a repro with its steps', NIGHTLY, async () => {
     const onMessage = `if (node.durable.seen++ === 0 && node.volatile.last > 2) ${LOOP}`;
     const world = "swarm: { strategies: 'phases', families: ['link'] }";
     place.write('toy.ts', toyScenario({ onMessage, onTimer: 'node.volatile.last++;', world }));
@@ -182,18 +190,18 @@ describe('misbehaving protocols', () => {
     expect([status, stdout]).toEqual([1, expect.stringContaining(/\S+ at n\d/.exec(message)![0])]);
   });
 
-  it('that loop while loading are reported with their file', async () => {
+  it('that loop while loading are reported with their file', NIGHTLY, async () => {
     place.write('toy.ts', toyScenario({ outside: LOOP }));
     expect(await place.refusal(['run', 'toy.ts'])).toMatch(/toy\.ts has not finished loading .*infinite loop/);
   });
 
-  it('that are stuck in a native call do not stop the command from exiting', () => {
+  it('that are stuck in a native call do not stop the command from exiting', NIGHTLY, () => {
     place.write('toy.ts', toyScenario({ onTimer: 'new Array(2 ** 32 - 1).fill(0);' }));
     const { status, stdout, stderr } = place.spawn(['run', 'toy.ts'], { env: { SPLITBRAIN_HANG_MS: '500' } });
     expect([status, stdout, stderr]).toEqual([1, expect.stringMatching(/onTimer\.tick at n\d is stuck in a loop/), '']);
   });
 
-  it('whose thread is slow to end are waited for', () => {
+  it('whose thread is slow to end are waited for', NIGHTLY, () => {
     // The pool hears of each thread's end only after it has stopped waiting. Only an ordinary exit emits `exit`.
     const preload = place.write(
       'slow-end.cjs',
@@ -218,7 +226,7 @@ describe('misbehaving protocols', () => {
     expect(stderr).toBe('two\n'.repeat(3));
   });
 
-  it('that loop in a timer show a progress line until they are stopped', async () => {
+  it('that loop in a timer show a progress line until they are stopped', NIGHTLY, async () => {
     place.write('toy.ts', toyScenario({ onTimer: 'for (;;) ;' }));
     const { status, stdout, stderr } = await place.run(['run', 'toy.ts'], { columns: 24 });
     expect([status, stdout]).toEqual([1, expect.stringMatching(/toy's onTimer\.tick at n\d .*is stuck in a loop/)]);

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { FuzzReport, MergeReport } from '../../../analysis/report/json/campaign-reports.js';
+import { NIGHTLY } from '../../optional.js';
 import { ended, toyScenario, Workplace } from './workplace.js';
 
 /** A protocol that fails for a few percent of seeds. */
@@ -58,7 +59,7 @@ describe('a resumed campaign', () => {
     expect([status, summaryOf(stdout, 'killed')]).toEqual([1, whole]);
   });
 
-  it('also works after Ctrl-C, and can be given more runs', async () => {
+  it('also works after Ctrl-C, and can be given more runs', NIGHTLY, async () => {
     const { status, stdout } = await place.interrupted(
       fuzz('--runs 1000000 --out cut'),
       / [1-9][\d,]* of 1,000,000 runs/,
@@ -102,7 +103,7 @@ describe('a resumed campaign', () => {
     );
   });
 
-  it('is not overwritten by a new campaign that makes less progress', async () => {
+  it('is not overwritten by a new campaign that makes less progress', NIGHTLY, async () => {
     const file = place.path('kept/toy-ts.campaign');
     await place.run(fuzz('--runs 20 --out kept'));
     const interrupted = readFileSync(file, 'utf8').replace('"isOver":true', '"isOver":false');
@@ -152,7 +153,7 @@ describe('merge', () => {
   });
 });
 
-it("campaigns that share a folder do not overwrite each other's repros", async () => {
+it("campaigns that share a folder do not overwrite each other's repros", NIGHTLY, async () => {
   const lines = ['--set until=150ms', '--set until=190ms', '--set until=150ms'];
   const done = await Promise.all(lines.map((line) => ended(place.start(fuzz(`--runs 150 --out both ${line}`)))));
   const reports = done.map(({ stdout }) => JSON.parse(stdout) as FuzzReport);
@@ -166,7 +167,7 @@ it("campaigns that share a folder do not overwrite each other's repros", async (
   expect(readdirSync(place.path('both')).filter((name) => name.endsWith('.partial'))).toEqual([]);
 });
 
-it('a campaign continues, with one warning, if its folder becomes unwritable', async () => {
+it('a campaign continues, with one warning, if its folder becomes unwritable', NIGHTLY, async () => {
   const child = place.start(fuzz('--runs 500 --out lost'));
   const done = ended(child);
   while (!existsSync(place.path('lost')) && child.exitCode === null)

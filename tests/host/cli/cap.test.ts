@@ -4,6 +4,7 @@ import { afterAll, expect, it } from 'vitest';
 import { capShape } from '../../../analysis/report/json/cap-report.js';
 import { writeFilesOf } from '../../docs/shown-output.js';
 import { fencesOf } from '../../tidy/repository.js';
+import { NIGHTLY, sampled } from '../../optional.js';
 import { Workplace } from './workplace.js';
 
 const place = new Workplace();
@@ -59,7 +60,7 @@ it('cap summarizes all partitions, and explains the labels that it prints with -
   expect(stdout.match(/(?<=^ {2})(read-only|neither|[A-Z][A-Z–?])(?=: )/gm)).toEqual(['read-only', 'P–', 'E–']);
 });
 
-it('cap classifies the election of "Getting started" as it stands, and again after its fix', async () => {
+it('cap classifies the election of "Getting started" as it stands, and again after its fix', NIGHTLY, async () => {
   const page = 'docs/getting-started.md';
   writeFilesOf(fencesOf(page, readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8')), place);
   const firstLineOf = async (folder: string): Promise<string | undefined> =>
@@ -78,12 +79,17 @@ it('cap classifies the election of "Getting started" as it stands, and again aft
   expect(await firstLineOf('blind')).toMatch(/^election: undecided/);
 });
 
-it.each([
-  ['bully', ['AP', 'CP']],
-  ['bully --set options.quorum=true', ['CP']],
-  ['paxos --bug keeps-own-value', ['neither']],
-  ['2pc --bug presumes-abort-after-yes', ['neither']],
-])('cap %s measures the classes %j', async (line, classes) => {
+it.each(
+  sampled(
+    [
+      ['bully', ['AP', 'CP']],
+      ['bully --set options.quorum=true', ['CP']],
+      ['paxos --bug keeps-own-value', ['neither']],
+      ['2pc --bug presumes-abort-after-yes', ['neither']],
+    ],
+    { every: 2, from: 1 },
+  ),
+)('cap %s measures the classes %j', async (line, classes) => {
   const { stdout, status } = await place.run(['cap', ...line.split(' '), '--seeds', '1', '--json']);
   expect([capShape.parse(JSON.parse(stdout)).rows.map((row) => row.class), status]).toEqual([classes, 0]);
 });

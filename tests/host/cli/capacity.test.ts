@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { capacityShape } from '../../../analysis/report/json/capacity-report.js';
+import { byTier } from '../../optional.js';
 import { Workplace } from './workplace.js';
 
 const example = readFileSync(new URL('../../../examples/traffic-spike.yaml', import.meta.url), 'utf8');
@@ -13,10 +14,11 @@ const capacity = (flags: string): ReturnType<Workplace['run']> =>
   place.run(`capacity spike.yaml -n 1 ${flags}`.split(' '));
 
 it('finds the limits that the number of attempts predicts, and plots them', async () => {
-  const { status, stdout } = await capacity('--vary parts.retry.options.retries=3,1 --plot a.svg --json');
+  const retries = byTier([1], [3, 1]);
+  const { status, stdout } = await capacity(`--vary parts.retry.options.retries=${retries.join()} --plot a.svg --json`);
   expect(status).toBe(0);
   const { configurations } = capacityShape.parse(JSON.parse(stdout));
-  for (const [i, attempts] of [4, 2].entries()) {
+  for (const [i, attempts] of retries.map((count) => count + 1).entries()) {
     const { label, withFault, withoutFault } = configurations[i]!;
     // The server handles 100 attempts per second, so a storm lasts if it has more. With a attempts per second, the
     // spike leaves a backlog of at most 4a − 100, which drains within the allowed 6 s if a ≤ 70.

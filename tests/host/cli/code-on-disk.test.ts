@@ -1,5 +1,6 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { NIGHTLY, sampled } from '../../optional.js';
 import { staleStore } from './stale-store.js';
 import { startOpen } from './start-open.js';
 import { ended, Workplace } from './workplace.js';
@@ -52,7 +53,7 @@ describe('fuzz --watch', () => {
     return { signs: stdout.match(/^[✓✗?](?= store\.ts)/gm), stderr };
   }
 
-  it('follows a workspace package', async () => {
+  it('follows a workspace package', NIGHTLY, async () => {
     const place = placeWith({
       'store.ts': importing('@acme/rule'),
       'packages/rule/package.json': '{ "name": "@acme/rule", "exports": "./index.ts" }',
@@ -63,13 +64,13 @@ describe('fuzz --watch', () => {
     expect((await rounds(place, [{ 'packages/rule/index.ts': rule(true) }])).signs).toEqual(['✓', '✗']);
   });
 
-  it('follows the paths of tsconfig.json', async () => {
+  it('follows the paths of tsconfig.json', NIGHTLY, async () => {
     const rules = { 'good.ts': rule(false), 'bad.ts': rule(true) };
     const place = placeWith({ 'store.ts': importing('@rule'), 'tsconfig.json': aliasTo('./good.ts'), ...rules });
     expect((await rounds(place, [{ 'tsconfig.json': aliasTo('./bad.ts') }])).signs).toEqual(['✓', '✗']);
   });
 
-  it('follows a model in a setting', async () => {
+  it('follows a model in a setting', NIGHTLY, async () => {
     const model = "export { register as model } from 'splitbrain/checkers';";
     const place = placeWith({ 'store.ts': importing('./rule.js'), 'rule.ts': rule(false), 'model.ts': model });
     const { stderr } = await rounds(
@@ -81,7 +82,7 @@ describe('fuzz --watch', () => {
     expect(stderr).toMatch(/watching[^]*has changed[^]*edited/);
   });
 
-  it.each(['globalThis.rule', 'Math.rule', 'Array.prototype.rule', 'process.env.RULE'])(
+  it.each(sampled(['globalThis.rule', 'Math.rule', 'Array.prototype.rule', 'process.env.RULE'], { every: 4 }))(
     'does not carry %s into the next round',
     async (variable) => {
       const kept = (isBroken: boolean): string =>
@@ -93,7 +94,7 @@ describe('fuzz --watch', () => {
     },
   );
 
-  it('keeps its worker if no global has changed, and ignores its own output', async () => {
+  it('keeps its worker if no global has changed, and ignores its own output', NIGHTLY, async () => {
     const loud = (isBroken: boolean): string =>
       `${rule(isBroken)} console.error('thread', process.getBuiltinModule('worker_threads').threadId);`;
     const place = placeWith({ 'store.ts': importing('./rule.js'), 'rule.ts': loud(false) });
@@ -104,7 +105,7 @@ describe('fuzz --watch', () => {
   });
 });
 
-it('open shows an edit when the page is loaded again, and builds the page only then', async () => {
+it('open shows an edit when the page is loaded again, and builds the page only then', NIGHTLY, async () => {
   const loud = (isBroken: boolean): string => `${rule(isBroken)} console.error('loaded ${isBroken}');`;
   const place = placeWith({ 'store.ts': importing('./rule.js'), 'rule.ts': loud(false) });
   const { url, stop } = await startOpen(place, 'store.ts', '--port', '0');

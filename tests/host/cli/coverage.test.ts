@@ -3,6 +3,7 @@ import ts from 'typescript';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { FuzzReport } from '../../../analysis/report/json/campaign-reports.js';
 import type { RunReport } from '../../../analysis/report/json/reports.js';
+import { NIGHTLY } from '../../optional.js';
 import { toyScenario, Workplace } from './workplace.js';
 
 const place = new Workplace();
@@ -47,7 +48,7 @@ describe('--coverage of handlers', () => {
     expect(read('.splitbrain/lcov.info')).toContain([...record, ...counts].join('\n'));
   });
 
-  it('adds up across workers, shards and a resumed campaign', async () => {
+  it('adds up across workers, shards and a resumed campaign', NIGHTLY, async () => {
     const fuzz = (...more: string[]): Promise<FuzzReport> => json('fuzz', toy, '--coverage', ...more);
     const whole = await fuzz('--runs', '16', '--workers', '2', '--out', 'whole');
     expect(whole.coverage).toMatchObject({ runs: 16, missedBranches: [{ line: onMessage }] });

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RunReport } from '../../../analysis/report/json/reports.js';
+import { NIGHTLY } from '../../optional.js';
 import { FORGETFUL_REGISTER } from './forgetful-register.js';
 import { ended, toyScenario, Workplace } from './workplace.js';
 
@@ -117,7 +118,7 @@ describe('replay --break-at', () => {
 it.each([
   { file: 'number.ts', specifier: './number.js' },
   { file: 'number.mjs', specifier: './number.mjs' },
-])('fuzz --watch reruns after a change to $file, with the failing seed first', async ({ file, specifier }) => {
+])('fuzz --watch reruns after a change to $file, with the failing seed first', NIGHTLY, async ({ file, specifier }) => {
   const onTimer = "if (node.id === 'n1' && node.random.integer('roll', 0, 99) === UNLUCKY) throw new Error('unlucky');";
   place.write('watched.ts', toyScenario({ outside: `import { UNLUCKY } from '${specifier}';`, onTimer }));
   const edits = ['7; // again', '-1;'];

@@ -1,4 +1,5 @@
 import { afterAll, expect, it } from 'vitest';
+import { NIGHTLY } from '../../optional.js';
 import { Workplace } from './workplace.js';
 
 const place = new Workplace();
@@ -31,7 +32,7 @@ it('a script says so too', async () => {
   expect(await outputOf('script', 'zab.txt')).toContain(REASON);
 });
 
-it('a campaign does not say so if some of its seeds enable the bug', async () => {
+it('a campaign does not say so if some of its seeds enable the bug', NIGHTLY, async () => {
   const varied = ['--set', 'swarm.options=true'];
   expect(await outputOf('fuzz', 'zab/generic', ...BUG, ...varied, '--runs', '1', '--json')).not.toContain(REASON);
 });

@@ -5,6 +5,7 @@ import { fuzz, type Executor } from '../../../host/api/node.js';
 import type { FuzzReport } from '../../../analysis/report/json/campaign-reports.js';
 import { InThreadRunner } from '../../../host/workers/pool/in-thread-runner.js';
 import type { RunningJob } from '../../../host/workers/pool/job-runner.js';
+import { NIGHTLY, sampled } from '../../optional.js';
 import { ended, toyScenario, Workplace, type Done } from './workplace.js';
 
 const place = new Workplace();
@@ -42,13 +43,13 @@ describe('Ctrl-C', () => {
     expect(resumed).toEqual({ ...whole, runs: 40, seconds: resumed.seconds });
   });
 
-  it('reports the finished seeds of run --seeds, without a ✓', async () => {
+  it('reports the finished seeds of run --seeds, without a ✓', NIGHTLY, async () => {
     const { status, stdout } = await interrupted(`run ${scenarioFile('seeds.ts', '')} --seeds 400`, 10);
     expect(status).toBe(130);
     expect(stdout).toMatch(/^\? seeds.ts +[1-9]\d* seeds: .*interrupted/);
   });
 
-  it.each(['fuzz', 'shrink', 'explain'])(
+  it.each(sampled(['fuzz', 'shrink', 'explain'], { every: 3 }))(
     'keeps the smallest repro if %s meets an endless candidate',
     async (command) => {
       const file = scenarioFile(`${command}.ts`, `if (++node.durable.seen > 20) throw new Error('full');`);
@@ -87,7 +88,7 @@ describe('Ctrl-C', () => {
     expect([runs, log]).toEqual([0, [expect.stringMatching(/^seed \d+ violates linearizable: .*not counted/)]]);
   });
 
-  it('ends a scenario file that never finishes loading', async () => {
+  it('ends a scenario file that never finishes loading', NIGHTLY, async () => {
     const file = place.write('loading.ts', toyScenario({ outside: `console.error('endless'); for (;;);` }));
     expect(await interrupted(`fuzz ${file} --workers 1`, 0)).toEqual({
       status: 130,

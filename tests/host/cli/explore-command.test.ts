@@ -5,6 +5,7 @@ import { expectNoCounterexample, ScenarioFailure } from '../../../host/api/testi
 import { exploreShape, type ExploreReport } from '../../../analysis/report/json/explore-report.js';
 import type { Scenario } from '../../../harness/index.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
+import { NIGHTLY } from '../../optional.js';
 import { RELAY_FIELDS, writeRelayYaml } from './relay-files.js';
 import { toyScenario, Workplace } from './workplace.js';
 
@@ -61,7 +62,7 @@ describe('deep samples', () => {
   const branch = `node.durable.digits = (node.durable.digits ?? '') + node.random.integer('digit', 0, 9);`;
   const flags = '--memory 64MB --time 1h --set swarm={"strategies":"as-written"}';
 
-  it('find a bug that needs more timeouts than the bounds allow', async () => {
+  it('find a bug that needs more timeouts than the bounds allow', NIGHTLY, async () => {
     const onMessage = `${branch} if (node.id === 'n1') node.setTimer('again', 1000);`;
     const onTimer = `if (++node.durable.seen > 500) throw new Error('deep'); ${onMessage}`;
     const { counterexample } = await explored(`${scenarioFile('deep', 2, { onMessage, onTimer })} ${flags}`, 1);
@@ -104,7 +105,7 @@ describe('a safety check that only runs can test', () => {
     expect((await explored(`${file} --bound faults=0`, 0)).samples).toMatchObject({ seeds: 20 });
   });
 
-  it("fails a series under the faults of its scenario's swarm, and is undecided under others", async () => {
+  it("fails a series under the faults of its scenario's swarm, and is undecided under others", NIGHTLY, async () => {
     const file = scenarioFile('steady', 2, {
       onMessage: `node.durable.digits = (node.durable.digits ?? '') + node.random.integer('digit', 0, 9);`,
     });
@@ -155,7 +156,7 @@ describe('splitbrain explore', () => {
     expect(await explored(`--from ${file} --at 3`, 1)).toMatchObject({ from: { repro: file, event: 3 } });
   });
 
-  it('writes a repro for a fair cycle, which fails until the protocol is fixed', async () => {
+  it('writes a repro for a fair cycle, which fails until the protocol is fixed', NIGHTLY, async () => {
     const more = `exploration: { eventually: [{ name: 'heard', holds: ({ nodes }) => nodes[0].durable.seen > 0 }] }`;
     place.write('deaf.ts', toyScenario({ onMessage: '', more }));
     const bounds = '--bound nodes=2 --bound faults=0 --bound timeouts=unlimited --bound messages=2';
@@ -178,32 +179,36 @@ describe('splitbrain explore', () => {
     expect((await explored(`${line} --states 4000 --resume`, 3)).states).toBeGreaterThanOrEqual(4_000);
   });
 
-  it('gives the verdict of a smaller search if the defaults do not finish, and resumes with them', async () => {
-    const line = 'two-phase-commit/happy-path --out series --states';
-    const report = await explored(`${line} 400`, 3);
-    expect(report).toMatchObject({ completedRequest: true, bounds: { nodes: 3, requests: 1 }, stopped: 'exhausted' });
-    expect(report.summary).toMatch(/Not checked: .*AC4.* default bounds \(.*requests=2.*\) were not completed/);
-    expect(report.summary).toMatch(/so no run had .*a second request/);
-    const { stdout } = await place.run([
-      'explore',
-      report.scenario,
-      '--states',
-      '400',
-      '--workers',
-      '1',
-      '--out',
-      'text',
-    ]);
-    expect(stdout).toMatch(/^\? .*undecided: below the default bounds/);
-    expect(report.unreached.handlers).toContain('onMessage.Forget');
-    expect(report.unfinished).toMatchObject({ bounds: { requests: 2, faults: 1, timeouts: 2 }, stopped: 'states' });
-    expect(report.unfinished!.notChecked.map(({ check }) => check)).toContain('every participant decides');
-    const resumed = await explored(`${line} 1 --resume`, 3);
-    expect(resumed.summary).toBe(report.summary);
-    const { states, marks, unreached, checked } = report.unfinished!;
-    expect(resumed.unfinished).toMatchObject({ states, marks, unreached });
-    expect(resumed.unfinished!.checked.toSorted()).toEqual(checked.toSorted());
-  });
+  it(
+    'gives the verdict of a smaller search if the defaults do not finish, and resumes with them',
+    NIGHTLY,
+    async () => {
+      const line = 'two-phase-commit/happy-path --out series --states';
+      const report = await explored(`${line} 400`, 3);
+      expect(report).toMatchObject({ completedRequest: true, bounds: { nodes: 3, requests: 1 }, stopped: 'exhausted' });
+      expect(report.summary).toMatch(/Not checked: .*AC4.* default bounds \(.*requests=2.*\) were not completed/);
+      expect(report.summary).toMatch(/so no run had .*a second request/);
+      const { stdout } = await place.run([
+        'explore',
+        report.scenario,
+        '--states',
+        '400',
+        '--workers',
+        '1',
+        '--out',
+        'text',
+      ]);
+      expect(stdout).toMatch(/^\? .*undecided: below the default bounds/);
+      expect(report.unreached.handlers).toContain('onMessage.Forget');
+      expect(report.unfinished).toMatchObject({ bounds: { requests: 2, faults: 1, timeouts: 2 }, stopped: 'states' });
+      expect(report.unfinished!.notChecked.map(({ check }) => check)).toContain('every participant decides');
+      const resumed = await explored(`${line} 1 --resume`, 3);
+      expect(resumed.summary).toBe(report.summary);
+      const { states, marks, unreached, checked } = report.unfinished!;
+      expect(resumed.unfinished).toMatchObject({ states, marks, unreached });
+      expect(resumed.unfinished!.checked.toSorted()).toEqual(checked.toSorted());
+    },
+  );
 
   it.each([1, 2])('keeps a checkpoint of version %i from another build, and starts again', async (version) => {
     const old = gunzipSync(readFileSync(new URL(`../tasks/explore/version-${version}.checkpoint.gz`, import.meta.url)));
@@ -249,7 +254,7 @@ describe('splitbrain explore', () => {
     expect(confirmed.sort()).toEqual(['A', 'B', 'C', 'D', 'known-receivers', 'no-exceptions', 'no-exceptions']);
   });
 
-  it('saves a search that kept going with its violations, and says that it is unfinished', async () => {
+  it('saves a search that kept going with its violations, and says that it is unfinished', NIGHTLY, async () => {
     const file = scenarioFile('saved', 4, {
       onMessage: `if (node.random.chance('fails', 0.5)) throw new Error('oops'); node.durable.seen++;`,
     });
@@ -266,7 +271,7 @@ describe('splitbrain explore', () => {
     );
   });
 
-  it('tries the size of the scenario first, and three nodes if that has too many states', async () => {
+  it('tries the size of the scenario first, and three nodes if that has too many states', NIGHTLY, async () => {
     const onMessage = `if (node.id === 'n4') throw new Error('oops');`;
     const broken = await explored(`${scenarioFile('four', 4, { onMessage })} --bound faults=0`, 1);
     expect(broken.bounds.nodes).toBe(4);
@@ -278,7 +283,7 @@ describe('splitbrain explore', () => {
     expect(large.summary).toContain('cut off no step (runs with more faults or requests were not searched)');
   });
 
-  it('keeps a Buffer in a state that passes through a checkpoint and other threads', async () => {
+  it('keeps a Buffer in a state that passes through a checkpoint and other threads', NIGHTLY, async () => {
     const onMessage = `node.durable.seen ||= Buffer.from([255]); node.durable.seen.readUInt8();
       node.setTimer('again', 1);`;
     const file = scenarioFile('bytes', 3, { onMessage, onTimer: 'node.durable.seen.readUInt8();' });
@@ -288,12 +293,12 @@ describe('splitbrain explore', () => {
     expect((await explored(`${line} --resume`, 0)).states).toBe(states);
   });
 
-  it('ends at the time limit even within a single step', async () => {
+  it('ends at the time limit even within a single step', NIGHTLY, async () => {
     const report = await explored(`${scenarioFile('slow', 2, { onMessage: 'for (;;);' })} --bound faults=0 -t 1s`, 3);
     expect(report).toMatchObject({ stopped: 'time' });
   });
 
-  it('on Ctrl-C, reports the search as undecided and saves it', async () => {
+  it('on Ctrl-C, reports the search as undecided and saves it', NIGHTLY, async () => {
     const argv = 'explore paxos/intro --time 1h --workers 1 --out stopped --json'.split(' ');
     const { status, stdout } = await place.interrupted(argv, /[\d,]{6} states/);
     const report = JSON.parse(stdout) as ExploreReport;

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { NIGHTLY, sampled } from '../../optional.js';
 import { toyScenario } from './workplace.js';
 
 // These tests damage the code and its cache, so they use a copy of the package, without sources.
@@ -36,14 +37,14 @@ describe.runIf(major === 26)("V8's flags", () => {
   const env = { NODE_OPTIONS: '--require ./spy.cjs' };
   beforeAll(() => writeFileSync(join(copy, 'spy.cjs'), spy));
 
-  it('are set by the command, and known to V8', () => {
+  it('are set by the command, and known to V8', NIGHTLY, () => {
     const fuzz = ['bin/splitbrain.js', 'fuzz', 'raft/bug-stale-read', '--workers', '1'];
     const { status, stdout, stderr } = node(fuzz, env);
     expect([status, stdout.includes('SET --')]).toEqual([1, true]);
     expect(stderr).not.toMatch(/flag/i);
   });
 
-  it('are left alone by the library, and if the user has passed a flag to Node', () => {
+  it('are left alone by the library, and if the user has passed a flag to Node', NIGHTLY, () => {
     writeFileSync(
       join(copy, 'library.js'),
       `import { fuzz } from 'splitbrain/node';
@@ -81,10 +82,15 @@ describe.runIf(major === 26)('the code cache', () => {
     const isCached = (): boolean => readdirSync(cache).some((name) => name.includes('-run-worker-'));
     beforeEach(() => rmSync(cache, { recursive: true, force: true }));
 
-    it.each([
-      { file: 'limit.ts', usesCache: true },
-      { file: 'limit.js', usesCache: false },
-    ])("gives the result of Node's loader, if it imports $file", ({ file, usesCache }) => {
+    it.each(
+      sampled(
+        [
+          { file: 'limit.ts', usesCache: true },
+          { file: 'limit.js', usesCache: false },
+        ],
+        { every: 2 },
+      ),
+    )("gives the result of Node's loader, if it imports $file", ({ file, usesCache }) => {
       writeFileSync(join(copy, 'mine.ts'), throwing);
       writeFileSync(join(copy, file), "export const LIMIT = 'too many';");
       const run = ['bin/splitbrain.js', 'run', 'mine.ts'];

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
+import { NIGHTLY } from '../../optional.js';
 import { Workplace } from './workplace.js';
 
 /** In an unlucky run, the node hides 20 tosses before it counts the heads, so the search has 3²⁰ states to try. */
@@ -61,7 +62,7 @@ it('a campaign with many undecided runs is undecided', async () => {
   expect(stdout).toContain('With fewer clients');
 });
 
-it('replay replaces a few undecided seeds, and confirms a fix', async () => {
+it('replay replaces a few undecided seeds, and confirms a fix', NIGHTLY, async () => {
   const fixed = SCENARIO.replace('unlucky: 0', 'unlucky: 0.01').replace("until: '1s'", "until: '400ms'");
   const file = place.write('fixed.mjs', fixed.replace(': durable.asked)', ': durable.asked + 1)'));
   expect((await place.run(['fuzz', file])).status).toBe(1);

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ShrinkReport } from '../../../analysis/report/json/reports.js';
+import { NIGHTLY } from '../../optional.js';
 import { Workplace } from './workplace.js';
 
 let place: Workplace;
@@ -10,7 +11,8 @@ beforeAll(() => {
 afterAll(() => place.remove());
 
 describe('fuzz', () => {
-  it('finds the same failures with one worker and with two', async () => {
+  // executor.test.ts has a shorter campaign that compares numbers of workers.
+  it('finds the same failures with one worker and with two', NIGHTLY, async () => {
     const line = 'fuzz raft/bug-stale-read --bug reads-local --set until=1s --seed a --runs 40 --keep-going --json';
     const outputs: object[] = [];
     for (const workers of ['1', '2']) {

@@ -8,6 +8,7 @@ import {
 import { genericZooSummary } from '../../../analysis/report/json/generic-zoo-summary.js';
 import { genericZooMarkdown, genericZooScreen } from '../../../analysis/report/text/generic-zoo-screen.js';
 import { silentTerminal } from '../../../analysis/report/text/terminal.js';
+import { NIGHTLY } from '../../optional.js';
 import { Workplace } from './workplace.js';
 
 const place = new Workplace();
@@ -31,7 +32,7 @@ it('measures a bug, runs the control, lists the unreachable bug, and fuzz reprod
   expect((await place.run(['replay', found.failures[0]!.repro])).stdout).toContain('the failure still occurs');
 });
 
-it('compares a bug behind a part with the bare protocol, and lists what cannot be wired', async () => {
+it('compares a bug behind a part with the bare protocol, and lists what cannot be wired', NIGHTLY, async () => {
   const names = 'skips-log-check relays-smaller';
   const done = await place.run(`zoo --generic ${names} --behind shard-router -c 1 -w 1 --json`.split(' '));
   const { rows, unreachable, behind } = genericZooShape.parse(JSON.parse(done.stdout));

@@ -5,6 +5,7 @@ import { decisiveGoal } from '../../../analysis/report/decisive-goal.js';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
 import { grade } from '../../../host/tasks/grade/grade.js';
 import { exactlyOnce } from '../../../teaching/exercises/labs/exactly-once.js';
+import { NIGHTLY } from '../../optional.js';
 import { sharedPool } from './shared-pool.js';
 import { Workplace, type Done } from './workplace.js';
 
@@ -133,7 +134,7 @@ describe('grade', () => {
     expect(stdout).not.toContain('keep triggering further messages');
   });
 
-  it('gives a submission the same grade on its own as in a folder with others', async () => {
+  it('gives a submission the same grade on its own as in a folder with others', NIGHTLY, async () => {
     const { status, stdout } = await place.run([
       'grade',
       'class/=1+1.ts',
@@ -204,7 +205,7 @@ it.each(['register', 'two-phase-commit'])('grades %s.ts as the exercise of that 
   expect([exercise, students[0]!.problem]).toEqual([name, 'is the unchanged starter file']);
 });
 
-it('gives the student a command that shrinks a failure for which grading had no time', async () => {
+it('gives the student a command that shrinks a failure for which grading had no time', NIGHTLY, async () => {
   const pool = await sharedPool(() => {});
   const submit = async (job, options) => {
     const result = await pool.submit(job, options);
@@ -218,7 +219,7 @@ it('gives the student a command that shrinks a failure for which grading had no 
   expect((await place.run(['replay', open![1]!])).stdout).toContain('a "word"');
 });
 
-it('gives each failed goal of a lab a shrunk run', async () => {
+it('gives each failed goal of a lab a shrunk run', NIGHTLY, async () => {
   // This answer remembers every request, but only in memory, and its state is too large from the start.
   const remembered = '(node.volatile[JSON.stringify(session)] ??= [execute(node.durable.store, { name, args })])[0]';
   const solved = exactlyOnce.start
@@ -240,7 +241,7 @@ it('gives each failed goal of a lab a shrunk run', async () => {
   expect((await place.run(['replay', files[1]!])).status).toBe(1);
 });
 
-it('does not blame a crash for a late copy that is executed again', async () => {
+it('does not blame a crash for a late copy that is executed again', NIGHTLY, async () => {
   // This answer keeps everything on disk, but recognizes only the latest request of each client.
   const latest = 'node.durable[session.client]';
   const executed = `(${latest} = [session.sequence, execute(node.durable.store, { name, args })])`;

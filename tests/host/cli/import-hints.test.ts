@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
 import { chunks, errorOf, readTrace } from '../../analysis/failure-logs/read-trace.js';
+import { NIGHTLY } from '../../optional.js';
 import { HINT_CASES, PIPE_HINT_CASES, type HintCase } from './import-hints.js';
 import { Workplace } from './workplace.js';
 
@@ -33,7 +34,7 @@ it.each(HINT_CASES)('the hint $follow works when it is followed (%#)', async (hi
   else expect(JSON.parse(stdout)).toMatchObject(gives);
 });
 
-it.each(PIPE_HINT_CASES)('the hint $printed works for a pipe', ({ text, printed, follow, gives }) => {
+it.each(PIPE_HINT_CASES)('the hint $printed works for a pipe', NIGHTLY, ({ text, printed, follow, gives }) => {
   expect(errorOf(chunks(text, PIPE_CHARS))).toContain(printed);
   expect(readTrace(chunks(text, PIPE_CHARS), follow)).toMatchObject(gives);
 });

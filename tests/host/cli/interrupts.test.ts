@@ -2,6 +2,7 @@ import { openSync, readdirSync, rmSync } from 'node:fs';
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { NIGHTLY } from '../../optional.js';
 import { ended, Workplace } from './workplace.js';
 
 const bin = fileURLToPath(new URL('../../../bin/splitbrain.js', import.meta.url));
@@ -76,7 +77,7 @@ describe('closing the terminal', () => {
     expect(await place.interrupted(argv, RUNNING, 'SIGHUP')).toEqual({ status: 130, stdout: '', stderr: '' });
     expect(readdirSync(place.folder)).toEqual([]);
   });
-  it('stops the rendering of a page, and leaves nothing behind', async () => {
+  it('stops the rendering of a page, and leaves nothing behind', NIGHTLY, async () => {
     const argv = ['open', 'raft/leader-crash', ...HOURS];
     // Node would keep its compile cache in the temporary folder.
     const env = { TMPDIR: place.folder, NODE_DISABLE_COMPILE_CACHE: '1' };

@@ -24,6 +24,7 @@ import { realShape } from '../../../analysis/report/json/real-report.js';
 import { scriptShape } from '../../../analysis/report/json/script-report.js';
 import { studyShape } from '../../../analysis/report/json/study-report.js';
 import { zooShape } from '../../../analysis/report/json/zoo-report.js';
+import { NIGHTLY } from '../../optional.js';
 import { toyScenario, Workplace } from './workplace.js';
 
 const shapes = {
@@ -145,7 +146,7 @@ describe('real outputs', () => {
     const argv = ['run', 'raft/intro', '--set', 'history=measured', '--set', 'progress=1s', '--seeds', '2'];
     expect((await output('run', argv, 3)).notChecked).toContainEqual(expect.objectContaining({ check: 'progress' }));
   });
-  it('run: a handler that never returns', async () => {
+  it('run: a handler that never returns', NIGHTLY, async () => {
     const env = { SPLITBRAIN_HANG_MS: '1000' };
     const report = (await output('run', ['run', 'hang.ts'], 1, env)) as { violations: { message: string }[] };
     expect(report.violations[0]?.message).toMatch(/^toy's onMessage\.Ping at n\d .*has not returned after 1 s/);

@@ -1,5 +1,6 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { NIGHTLY } from '../../optional.js';
 import { Workplace } from './workplace.js';
 
 let place: Workplace;
@@ -50,7 +51,7 @@ it('a run reports its failure as usual if the repro cannot be saved', async () =
   expect(await place.run(['run', STALE_READ])).toMatchObject({ status: 1, stderr: '' });
 });
 
-it('explain saves the repro that it has shrunk, and that repro has the same key steps', async () => {
+it('explain saves the repro that it has shrunk, and that repro has the same key steps', NIGHTLY, async () => {
   await place.run(['fuzz', 'lcr/random-placement', '--bug', 'relays-smaller', '--no-shrink', '--out', 'found']);
   const found = 'found/lcr-random-placement-relays-smaller-1';
   const { stdout } = await place.run(['explain', `${found}.json`]);

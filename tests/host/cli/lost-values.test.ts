@@ -1,6 +1,7 @@
 import { cpSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
 import type { Explanation } from '../../../analysis/diagnosis/explain/explanation.js';
+import { NIGHTLY } from '../../optional.js';
 import { Workplace } from './workplace.js';
 
 const place = new Workplace();
@@ -32,7 +33,7 @@ it('says that a crash has torn a record', async () => {
   expect(await screenOf('explain')).toContain(`loses 1 unsynced write to log; tears ${torn}`);
 });
 
-it('shows the hint from which a value returns, and the purge of its tombstone', async () => {
+it('shows the hint from which a value returns, and the purge of its tombstone', NIGHTLY, async () => {
   const { step, suspect } = await explained('ring-purged.json');
   expect(step('stores x = 1 in hints[0], where it will outlast the later deletion').code).toContain('hints.push');
   expect(step('acknowledges the deletion of x, which is stored at n2 and n3').stage).toBe('acknowledgement');
@@ -41,7 +42,7 @@ it('shows the hint from which a value returns, and the purge of its tombstone', 
   expect(suspect).toBeUndefined();
 });
 
-it('shows the reply to the lost write among those of a batch', async () => {
+it('shows the reply to the lost write among those of a batch', NIGHTLY, async () => {
   const { step, suspect } = await explained('wal-batch.json');
   expect(step('acknowledges x = 6, which is only in the memory of p').says).toContain(
     "replies to c4's write x 6 with null; acknowledges x = 6",
@@ -49,7 +50,7 @@ it('shows the reply to the lost write among those of a batch', async () => {
   expect(suspect!.code).toContain('node.reply(waiter.ref');
 });
 
-it('lists an option that the shrinker has changed', async () => {
+it('lists an option that the shrinker has changed', NIGHTLY, async () => {
   const option = 'option snapshotEvery = 1, in place of 8';
   expect(await screenOf('replay', 'wal-retried.json', '--runs', '1')).toContain(option);
   const { needs, suspect } = await explained('wal-retried.json');
@@ -66,6 +67,7 @@ it('suspects an early reply, and not the restart', async () => {
 
 it.each(['wal-cut.json', 'wal-cut-invariant.json'])(
   'names the surviving field and the line that cut the log in %s',
+  NIGHTLY,
   async (file) => {
     const { step } = await explained(file);
     expect(step('crash p').says).toContain(
@@ -75,7 +77,7 @@ it.each(['wal-cut.json', 'wal-cut-invariant.json'])(
   },
 );
 
-it('suspects the line at which a recovery stops short of a stored value', async () => {
+it('suspects the line at which a recovery stops short of a stored value', NIGHTLY, async () => {
   expect((await explained('wal-torn-tail.json')).suspect).toMatchObject({
     says: 'p restarts and does not load x = 2 from wal[2]',
     code: 'if (length < durable.wal.length) {',

@@ -6,6 +6,7 @@ import { afterAll, expect, it } from 'vitest';
 import { pageFor } from '../../../host/input/files/page-for.js';
 import type { Executor } from '../../../host/index.js';
 import { maelstromShape, type MaelstromReport } from '../../../analysis/report/json/maelstrom-report.js';
+import { NIGHTLY } from '../../optional.js';
 import { ended, Workplace } from './workplace.js';
 
 const place = new Workplace();
@@ -86,7 +87,7 @@ it('runs other programs in real time, and records a trace that can be viewed but
   expect([flooded.status, flooded.stdout]).toEqual([1, expect.stringContaining('line 1 of its stdout is: y')]);
 });
 
-it("ends a node's processes on Ctrl-C", async () => {
+it("ends a node's processes on Ctrl-C", NIGHTLY, async () => {
   const init = '{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}';
   const bin = shellNode('wrapper.sh', `sleep 100 &\necho $! >&2\necho '${init}'\nwait`);
   const child = place.start(command('-w echo --node-count 1 --log-stderr', bin));

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
+import { NIGHTLY } from '../../optional.js';
 import { Workplace } from './workplace.js';
 
 const place = new Workplace();
@@ -15,7 +16,7 @@ it("the manual's example counts the changes that took effect", async () => {
   expect(status).toBe(0);
 });
 
-it('the key steps show the requests, and the voters of each node', async () => {
+it('the key steps show the requests, and the voters of each node', NIGHTLY, async () => {
   const { stdout, status, stderr } = await place.run(['fuzz', file, '--bug', 'changes-before-own-commit']);
   expect(stdout, stderr).toContain('violation: Quorum Overlap');
   expect(stdout).toMatch(/ask n\d to remove n\d \(removeServer\)/);

@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { MutateReport } from '../../../analysis/report/json/mutate-report.js';
+import { NIGHTLY } from '../../optional.js';
 import { Workplace } from './workplace.js';
 
 /**
@@ -204,7 +205,7 @@ describe('mutants.yaml', () => {
     expect(report.mutants[0]!.why).toBe(explained[0]!.why);
   });
 
-  it('is reported as stale if its mutant is killed or its code is gone', async () => {
+  it('is reported as stale if its mutant is killed or its code is gone', NIGHTLY, async () => {
     const [first] = explained;
     const killed = { file: 'scenario.js', code: 'node.durable.known = told', why: 'Wrong.' };
     place.write('js/mutants.yaml', asYaml([first!, killed, { ...first, code: 'told < known' }]));

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { NIGHTLY } from '../../optional.js';
 import { Workplace } from './workplace.js';
 
 let place: Workplace;
@@ -61,15 +62,19 @@ describe('new', () => {
         ignoreDeprecations: '6.0',
       },
     ],
-  ])('writes files that compile in a project created with `npm init` and `tsc --init`, %s', async (when, options) => {
-    const name = `typed-${when.replaceAll(/\W/g, '')}`;
-    place.write('package.json', '{ "name": "user", "type": "commonjs" }');
-    place.write('node_modules/.keep', '');
-    const installed = place.path('node_modules/splitbrain');
-    if (!existsSync(installed)) symlinkSync(fileURLToPath(new URL('../../../', import.meta.url)), installed);
-    expect((await place.run(['new', name])).status).toBe(0);
-    const files = ['protocol.ts', 'scenario.ts'].map((file) => place.path(`${name}/${file}`));
-    const found = ts.getPreEmitDiagnostics(ts.createProgram(files, options));
-    expect(found.map(({ messageText }) => ts.flattenDiagnosticMessageText(messageText, '\n'))).toEqual([]);
-  });
+  ])(
+    'writes files that compile in a project created with `npm init` and `tsc --init`, %s',
+    NIGHTLY,
+    async (when, options) => {
+      const name = `typed-${when.replaceAll(/\W/g, '')}`;
+      place.write('package.json', '{ "name": "user", "type": "commonjs" }');
+      place.write('node_modules/.keep', '');
+      const installed = place.path('node_modules/splitbrain');
+      if (!existsSync(installed)) symlinkSync(fileURLToPath(new URL('../../../', import.meta.url)), installed);
+      expect((await place.run(['new', name])).status).toBe(0);
+      const files = ['protocol.ts', 'scenario.ts'].map((file) => place.path(`${name}/${file}`));
+      const found = ts.getPreEmitDiagnostics(ts.createProgram(files, options));
+      expect(found.map(({ messageText }) => ts.flattenDiagnosticMessageText(messageText, '\n'))).toEqual([]);
+    },
+  );
 });

@@ -1,5 +1,6 @@
 import { request } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { NIGHTLY } from '../../optional.js';
 import { UNKNOWN_FILES } from './unknown-files.js';
 import { startOpen } from './start-open.js';
 import { Workplace } from './workplace.js';
@@ -29,7 +30,7 @@ describe('open', () => {
     expect((await command.stop()).status).toBe(0);
   });
 
-  it('listens on the same port after a restart, and says so if another command has that port', async () => {
+  it('listens on the same port after a restart, and says so if another command has that port', NIGHTLY, async () => {
     const first = await startOpen(place, 'cap');
     const beside = await startOpen(place, 'cap');
     expect(beside.url).not.toBe(first.url);

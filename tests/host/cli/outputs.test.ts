@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { loadScenario } from '../../../host/input/loading/load.js';
 import { executeRun } from '../../../host/workers/jobs/run-job.js';
+import { NIGHTLY } from '../../optional.js';
 import { Workplace } from './workplace.js';
 
 const bin = fileURLToPath(new URL('../../../bin/splitbrain.js', import.meta.url));
@@ -41,7 +42,7 @@ describe('an output file', () => {
     expect(readdirSync(place.folder).filter((name) => name.startsWith('cut'))).toEqual([]);
   });
 
-  it('is never a mix of two concurrent writes', () => {
+  it('is never a mix of two concurrent writes', NIGHTLY, () => {
     // Each process writes to its own temporary name, which all of its threads share.
     place.write(
       'names.mjs',

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { FuzzReport } from '../../../analysis/report/json/campaign-reports.js';
+import { NIGHTLY } from '../../optional.js';
 import { IN_DURABLE, IN_MODULE, IN_VOLATILE, protocolFile, scenarioFile, WORLD, type Tickets } from './ticket-files.js';
 import { Workplace } from './workplace.js';
 
@@ -78,22 +79,26 @@ describe('fuzz', () => {
     expect(done.stdout.includes('the same seed gives different runs')).toBe(status === 3);
   });
 
-  it('searches with separate modules if a variable carries state, although the compared runs are the same', async () => {
-    // The compared seeds are those from 1 to 20, and none of them draws the 0.
-    const declared = 'let issued = 0;';
-    const next =
-      '(node.setTimer("check", 1000), ++issued, node.random.integer("rare", 0, 59) === 0 ? issued : node.durable.ticket + 1)';
-    const timer = 'onTimer: { check: (node) => node.mark("started", issued > 0) }, $&';
-    const file = place.write('rare.ts', scenarioFile({ declared, next }).replace('onStart', timer));
-    const short = await fuzz(file);
-    expect(short.verdict).toBe('ok');
-    expect(short.outsideState).toBeUndefined();
-    expect(short.notChecked[0]?.reason).toContain('steps depend on issued (rare.ts:2)');
-    expect(await fuzz(file, '-n', '200')).toMatchObject({
-      verdict: 'violation',
-      outsideState: { variables: [{ name: 'issued' }] },
-    });
-  });
+  it(
+    'searches with separate modules if a variable carries state, although the compared runs are the same',
+    NIGHTLY,
+    async () => {
+      // The compared seeds are those from 1 to 20, and none of them draws the 0.
+      const declared = 'let issued = 0;';
+      const next =
+        '(node.setTimer("check", 1000), ++issued, node.random.integer("rare", 0, 59) === 0 ? issued : node.durable.ticket + 1)';
+      const timer = 'onTimer: { check: (node) => node.mark("started", issued > 0) }, $&';
+      const file = place.write('rare.ts', scenarioFile({ declared, next }).replace('onStart', timer));
+      const short = await fuzz(file);
+      expect(short.verdict).toBe('ok');
+      expect(short.outsideState).toBeUndefined();
+      expect(short.notChecked[0]?.reason).toContain('steps depend on issued (rare.ts:2)');
+      expect(await fuzz(file, '-n', '200')).toMatchObject({
+        verdict: 'violation',
+        outsideState: { variables: [{ name: 'issued' }] },
+      });
+    },
+  );
 
   it('is undecided about a difference that violates nothing', async () => {
     const { status, stdout } = await place.run([

@@ -3,6 +3,7 @@
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { byTier, NIGHTLY, sampled } from '../../optional.js';
 import { STOCK_FIELDS, writeStockYaml } from './stock-files.js';
 import { vitestResults } from './vitest-results.js';
 import { Workplace } from './workplace.js';
@@ -48,13 +49,13 @@ async function expectStatus(status: number, ...argv: string[]): Promise<string> 
 
 const latestRepro = (): string => readFileSync(place.path('.splitbrain/latest'), 'utf8').trim();
 
-describe.each(FORMS)('$form', ({ target, evidence }) => {
+describe.each(sampled(FORMS, { every: 4, from: 1 }))('$form', ({ target, evidence }) => {
   it('finds a bug, explains it, and confirms the fix', async () => {
     expect(await expectStatus(1, 'fuzz', ...target, ...BROKEN, '--runs', '10')).toMatch(evidence);
     const repro = latestRepro();
     expect(await expectStatus(1, 'replay', repro)).toMatch(evidence);
     expect((await place.run(['explain', repro])).stdout).toMatch(evidence);
-    await expectStatus(0, 'replay', repro, '--set', 'options.oversell=false');
+    await expectStatus(0, 'replay', repro, '--set', 'options.oversell=false', ...byTier(['--runs', '100'], []));
     await expectStatus(0, 'fuzz', ...target, '--runs', '10');
   });
 
@@ -88,7 +89,7 @@ describe('a log of failures', () => {
     expect(await expectStatus(0, 'run', 'to/log.yaml')).toContain('linearizable (shelf');
   });
 
-  it('is studied with a model', async () => {
+  it('is studied with a model', NIGHTLY, async () => {
     const protocols = [{ protocol: './stock.mjs', check: BY_MODEL, options: { oversell: true } }];
     const fields = {
       trace: { file: '../log.csv' },
@@ -103,12 +104,12 @@ describe('a log of failures', () => {
   });
 });
 
-it('workers load the model', async () => {
+it('workers load the model', NIGHTLY, async () => {
   await expectStatus(0, 'fuzz', 'shop/model.yaml', '--runs', '20', '--workers', '2');
   await expectStatus(1, 'fuzz', 'shop/model.yaml', '--runs', '20', '--workers', '2', ...BROKEN);
 });
 
-it('an exported test fails until the bug is fixed', async () => {
+it('an exported test fails until the bug is fixed', NIGHTLY, async () => {
   for (const [i, { target }] of FORMS.entries()) {
     await expectStatus(1, 'fuzz', ...target, ...BROKEN);
     const { stdout: test } = await place.run(['export', latestRepro(), '--to', 'test']);

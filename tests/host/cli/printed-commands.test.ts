@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { NIGHTLY } from '../../optional.js';
 import { ended, toyScenario, Workplace } from './workplace.js';
 
 /** The scenario fails only with a setting, and its name needs quotes. */
@@ -69,7 +70,7 @@ it('a run from standard input prints a command that writes its page', async () =
   expect((await place.run(commandAfter('visualize', shown.stdout), { input })).stdout).toMatch(/wrote +run.html/);
 });
 
-it('the command that visualizes a repro in YAML shows the run with its settings', async () => {
+it('the command that visualizes a repro in YAML shows the run with its settings', NIGHTLY, async () => {
   const { stdout } = await place.run(wordsOf(`replay ${REPRO} --set nodes=2 --runs 1`));
   const server = place.start(commandAfter('visualize', stdout));
   onTestFinished(() => void server.kill());

@@ -7,6 +7,7 @@ import type * as Testing from '../../../host/api/testing.js';
 import type { RunReport } from '../../../analysis/report/json/reports.js';
 import type { Scenario } from '../../../harness/index.js';
 import { node } from '../built.js';
+import { NIGHTLY, sampled } from '../../optional.js';
 import { ended, Workplace } from './workplace.js';
 
 // These tests take an HTTP counter with a lost update through the commands, in a folder that lacks the package.
@@ -60,7 +61,7 @@ describe('a failure that fuzz finds', () => {
     expect(read('run.html')).not.toContain('"own":');
   });
 
-  it('becomes a test that fails until the bug is fixed', async () => {
+  it('becomes a test that fails until the bug is fixed', NIGHTLY, async () => {
     mkdirSync(place.path('project/node_modules'), { recursive: true });
     symlinkSync(root, place.path('project/node_modules/splitbrain'));
     // The generated test also runs under node:test, which starts much faster than vitest.
@@ -122,7 +123,7 @@ it('does not resume a campaign after an edit of a file that a program imports', 
   expect(await place.refusal([...argv, '--resume'])).toContain('was written before a change');
 });
 
-it('reports endless microtasks, and reruns with --watch once the program is fixed', async () => {
+it('reports endless microtasks, and reruns with --watch once the program is fixed', NIGHTLY, async () => {
   const file = scenarioWith('endless', 'setTimeout(async () => { for (;;) await null; }, 5);');
   const child = place.start(['fuzz', file, '--watch', '-n', '1', '-w', '1', '--no-shrink'], {
     SPLITBRAIN_HANG_MS: '500',
@@ -225,13 +226,18 @@ const underLimit = (limit: number, ...args: string[]) =>
 const ALLOCATE = 'for (const all = []; ; ) all.push(new Array(1e5).fill(0));';
 const WASM = 'new WebAssembly.Memory({ initial: 1 });';
 
-it.runIf(process.platform === 'linux').each([
-  [4_000_000, "require('http').createServer().listen(80);", 0, ''],
-  [4_000_000, WASM, 2, '(ulimit -v 4000000) leaves no room'],
-  [16_000_000, WASM, 0, ''],
-  [2_000_000, ALLOCATE, 2, '(ulimit -v 2000000) leaves no room for a worker thread'],
-  [2_500_000, ALLOCATE, 2, '(ulimit -v 2500000) leaves no room for a larger heap'],
-])('under ulimit -v %i, `%s` passes or names the limit', (limit, program, expected, message) => {
+it.runIf(process.platform === 'linux').each(
+  sampled(
+    [
+      [4_000_000, "require('http').createServer().listen(80);", 0, ''],
+      [4_000_000, WASM, 2, '(ulimit -v 4000000) leaves no room'],
+      [16_000_000, WASM, 0, ''],
+      [2_000_000, ALLOCATE, 2, '(ulimit -v 2000000) leaves no room for a worker thread'],
+      [2_500_000, ALLOCATE, 2, '(ulimit -v 2500000) leaves no room for a larger heap'],
+    ],
+    { every: 9 },
+  ),
+)('under ulimit -v %i, `%s` passes or names the limit', (limit, program, expected, message) => {
   const { status, stderr } = underLimit(limit, `${root}bin/splitbrain.js`, 'run', scenarioWith('limited', program));
   expect([status, stderr]).toEqual([expected, expect.stringContaining(message)]);
 });

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RUNTIME_VERSION } from '../../../harness/stored/runtime-version.js';
+import { NIGHTLY } from '../../optional.js';
 import { Workplace } from './workplace.js';
 
 /** A register that saves a write 20 ms after acknowledging it. The options stand for edits to its code. */
@@ -171,13 +172,17 @@ describe('after a fix', () => {
     expect(await reportOf(/reproduce npx splitbrain (\S+ \S+)/.exec(text)![1]!)).toMatchObject({ status: 1 });
   });
 
-  it('the default search covers a default campaign, with the same result on one worker and on two', async () => {
-    writeRepro();
-    const { search } = await reportOf(`replay repro.json ${FIX} --set until=100ms --workers 1`);
-    expect(search.result).toBe('gone');
-    expect(search.seedsNeeded).toBeGreaterThanOrEqual(1_000);
-    expect((await reportOf(`replay repro.json ${FIX} --set until=100ms --workers 2`)).search).toEqual(search);
-  });
+  it(
+    'the default search covers a default campaign, with the same result on one worker and on two',
+    NIGHTLY,
+    async () => {
+      writeRepro();
+      const { search } = await reportOf(`replay repro.json ${FIX} --set until=100ms --workers 1`);
+      expect(search.result).toBe('gone');
+      expect(search.seedsNeeded).toBeGreaterThanOrEqual(1_000);
+      expect((await reportOf(`replay repro.json ${FIX} --set until=100ms --workers 2`)).search).toEqual(search);
+    },
+  );
 
   it('a passing campaign names a longer one with the same settings', async () => {
     const { text } = await textOf(`fuzz register.mjs ${FIX} --runs 3`);
@@ -296,7 +301,7 @@ export const scenario = defineScenario({ protocol, name: 'counter', summary: 'A 
 });
 
 describe('the seed in a report', () => {
-  it('is not named for a variation that hangs, because it need not repeat that', () => {
+  it('is not named for a variation that hangs, because it need not repeat that', NIGHTLY, () => {
     place.write('hangs.mjs', SOURCE.replace('onMessage:', 'onStart() { for (;;); },\n  onMessage:'));
     writeRepro({ file: 'hangs.mjs', origin: { seed: '2', variation: 3 } });
     const { stdout } = place.spawn(['replay', 'repro.json'], { env: { SPLITBRAIN_HANG_MS: '500' } });

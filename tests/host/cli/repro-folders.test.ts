@@ -1,5 +1,6 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { NIGHTLY } from '../../optional.js';
 import { writeRelayYaml } from './relay-files.js';
 import { Workplace } from './workplace.js';
 
@@ -54,7 +55,7 @@ describe('a repro', () => {
     await expectFailure(project, empty.path(empty.write('deep/er/copy.json', readFileSync(repro))));
   });
 
-  it('is shrunk, explained, explored and exported from another project', async () => {
+  it('is shrunk, explained, explored and exported from another project', NIGHTLY, async () => {
     expect((await namesake.run(['shrink', repro, '--out', 'small.yaml'])).stderr).toBe('');
     await expectFailure(empty, namesake.path('small.yaml'));
     expect((await namesake.run(['explain', 'small.yaml'])).stdout).toContain('linearizable');

@@ -4,6 +4,7 @@ import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { MutateReport } from '../../../analysis/report/json/mutate-report.js';
+import { NIGHTLY, sampled } from '../../optional.js';
 import { RELAY_FIELDS, RELAY_PROTOCOL, writeRelayYaml } from './relay-files.js';
 import { vitestResults } from './vitest-results.js';
 import { Workplace } from './workplace.js';
@@ -79,7 +80,7 @@ async function mutated(...argv: string[]): Promise<MutateReport> {
   return JSON.parse(stdout) as MutateReport;
 }
 
-describe.each(FORMS)('a scenario in $form', ({ scenario, protocol }) => {
+describe.each(sampled(FORMS, { every: 3 }))('a scenario in $form', ({ scenario, protocol }) => {
   it.each([
     { command: 'run', flags: [] },
     { command: 'fuzz', flags: ['--runs', '3'] },
@@ -134,6 +135,7 @@ it('mutate takes the scenario of a folder', async () => {
 
 it.each(['lcr/worst-placement', 'built-in.yaml'])(
   "mutate changes a built-in protocol's source for %s",
+  NIGHTLY,
   async (target) => {
     place.write('built-in.yaml', 'name: ring\nsummary: A ring.\nprotocol: lcr\nnodes: 3\nuntil: 1s\n');
     const { scenarios, mutants } = await mutated(target, '--kinds', 'compare');
@@ -142,7 +144,7 @@ it.each(['lcr/worst-placement', 'built-in.yaml'])(
   },
 );
 
-it('the exported test of each form, and of a script, fails until the bug is fixed', async () => {
+it('the exported test of each form, and of a script, fails until the bug is fixed', NIGHTLY, async () => {
   place.write(
     'start.txt',
     `protocol: ./two words/scenario.yaml\ncheck: ${JSON.stringify(RELAY_FIELDS.check)}\n${SCRIPT}`,

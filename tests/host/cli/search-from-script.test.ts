@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ExploreReport } from '../../../analysis/report/json/explore-report.js';
+import { NIGHTLY } from '../../optional.js';
 import { Workplace } from './workplace.js';
 
 /** n2 has voted for n1 and is down, while the request of n3 is in flight. */
@@ -34,7 +35,7 @@ it('explores the continuations of a script', async () => {
   expect([verdict, counterexample?.steps.length]).toEqual(['violation', 3]);
 });
 
-it('explains a script, but not a trace', async () => {
+it('explains a script, but not a trace', NIGHTLY, async () => {
   expect((await place.run(['explain', 'broken.txt'])).stdout).toMatch(/Election Safety[^]*key steps/);
   place.write('run.jsonl', '{"format":"splitbrain-trace"}\n{}\n');
   expect(await place.refusal(['explain', 'run.jsonl'])).toContain('run.jsonl is a trace, not a repro');
@@ -60,7 +61,7 @@ describe.each(['fuzz --runs 20 --no-shrink', 'explore --bound requests=1'])('%s'
     return place.run([...command.split(' '), '--workers', '1', 'store.txt']);
   };
 
-  it('reads each key that the script wrote', async () => {
+  it('reads each key that the script wrote', NIGHTLY, async () => {
     expect(await search('check: { consistency: linearizable, model: kv }')).toMatchObject({ status: 1 });
   });
 

@@ -9,6 +9,7 @@ import { campaignKey, campaignName } from '../../../host/tasks/campaign/campaign
 import { WorkerPool } from '../../../host/workers/pool/pool.js';
 import { secretMask, terminalMask } from '../../../host/workers/secret-settings.js';
 import { filesIn, REPEATS_A_RUN, unpacked } from '../output/command-rows.js';
+import { NIGHTLY } from '../../optional.js';
 import { Workplace } from './workplace.js';
 
 type Pair = readonly [name: string, value: string];
@@ -86,7 +87,7 @@ it('a masked number leaves valid JSON', () => {
   expect(JSON.parse(mask(JSON.stringify(data)))).toEqual({ ...data, password: '***', log: 'start at ***' });
 });
 
-describe('every command that takes a setting', () => {
+describe('every command that takes a setting', NIGHTLY, () => {
   const place = new Workplace();
   afterAll(() => place.remove());
 

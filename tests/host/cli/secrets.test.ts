@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { loadScenario } from '../../../host/api/node.js';
 import { expectFixed } from '../../../host/api/testing.js';
 import { privateLeaves, secretMask, terminalMask } from '../../../host/workers/secret-settings.js';
+import { sampled } from '../../optional.js';
 import { toyScenario, Workplace } from './workplace.js';
 
 const place = new Workplace();
@@ -48,13 +49,16 @@ describe('a secret in --set', () => {
     expect(contentOf('run.html')).toContain('logged *** ***');
   });
 
-  it.each(['run', 'run --json', 'fuzz --runs 1'])('is not in the output of %s', (command) => {
-    const { stdout, stderr } = place.spawn([...command.split(' '), 'a.yaml', ...SET]);
-    expect(stdout).toContain('***');
-    expect(stdout + stderr).not.toContain('CANARY');
-  });
+  it.each(sampled(['run', 'run --json', 'fuzz --runs 1'], { every: 3, from: 2 }))(
+    'is not in the output of %s',
+    (command) => {
+      const { stdout, stderr } = place.spawn([...command.split(' '), 'a.yaml', ...SET]);
+      expect(stdout).toContain('***');
+      expect(stdout + stderr).not.toContain('CANARY');
+    },
+  );
 
-  it.each(['replay', 'replay --json', 'explain'])(
+  it.each(sampled(['replay', 'replay --json', 'explain'], { every: 3, from: 2 }))(
     'is not in the output of %s, which reads it from a repro',
     (command) => {
       const { stdout, stderr } = place.spawn(command.split(' '));

@@ -73,12 +73,12 @@ async function expectPassWithFixedClient(repro: string): Promise<void> {
 }
 
 describe('fuzz', () => {
-  it('passes the correct system, also on two workers', async () => {
+  it('passes the correct system, also on two workers', NIGHTLY, async () => {
     await expectStatus(0, 'fuzz', 'fence.ts', '--runs', '30', '--workers', '2');
     await expectStatus(0, 'verify', 'fence.ts');
   });
 
-  it('shrinks a failure to two whole sessions, and no longer fails with the fixed client', async () => {
+  it('shrinks a failure to two whole sessions, and no longer fails with the fixed client', NIGHTLY, async () => {
     place.write('unfenced.ts', fenceFile(UNFENCED_INCREMENT));
     expect(await expectStatus(1, 'fuzz', 'unfenced.ts')).toContain(LOST_UPDATE);
     const repro = latestRepro();
@@ -127,7 +127,7 @@ describe('fuzz', () => {
 });
 
 describe('explore', () => {
-  it('passes the correct system', async () => {
+  it('passes the correct system', NIGHTLY, async () => {
     const screen = await expectStatus(0, 'explore', 'fence.ts', ...TWO_INCREMENTS);
     expect(screen.replaceAll(/\s+/g, ' ')).toContain("a session's sleeps can have any length");
   });

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { NIGHTLY } from '../../optional.js';
 import { toyScenario, Workplace } from './workplace.js';
 
 const bin = fileURLToPath(new URL('../../../bin/splitbrain.js', import.meta.url));
@@ -62,7 +63,7 @@ it('a scenario file is compiled once, and does not load the catalogue for `defin
   expect(loaded()).toEqual(['define-scenario.js']);
 });
 
-it('the protocol of a YAML scenario is compiled once', ({ onTestFinished }) => {
+it('the protocol of a YAML scenario is compiled once', NIGHTLY, ({ onTestFinished }) => {
   const place = new Workplace();
   onTestFinished(() => place.remove());
   place.write('toy.ts', toyScenario({ outside: PRINT_LOADED }));
@@ -76,7 +77,7 @@ it('the protocol of a YAML scenario is compiled once', ({ onTestFinished }) => {
   expect(loadsCompiler()).toBe(false);
 });
 
-it('a campaign does not load the catalogue for `defineScenario` either', ({ onTestFinished }) => {
+it('a campaign does not load the catalogue for `defineScenario` either', NIGHTLY, ({ onTestFinished }) => {
   const place = new Workplace();
   onTestFinished(() => place.remove());
   place.write('toy.ts', toyScenario({}));
@@ -117,7 +118,7 @@ it('a passing campaign loads neither the engine in its main thread, nor the cata
   expect(stderr.match(/^worker protocols.raft.*/m)).toBeNull();
 });
 
-it('looking up one scenario does not build the rest of the catalogue', () => {
+it('looking up one scenario does not build the rest of the catalogue', NIGHTLY, () => {
   const scenarios = new URL('../../../dist/api/scenarios.js', import.meta.url);
   const program = `import { catalogue, scenarioNamed } from ${JSON.stringify(scenarios.href)};
     scenarioNamed('raft/leader-crash');

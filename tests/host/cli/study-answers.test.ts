@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
 import type { ServiceWarning } from '../../../analysis/report/json/study-report.js';
+import { NIGHTLY, sampled } from '../../optional.js';
 import { meansOf, StudyPlace } from './study-place.js';
 
 const bin = fileURLToPath(new URL('../../../bin/splitbrain.js', import.meta.url));
@@ -40,7 +41,7 @@ it('uptime includes a loss of the quorum that few placements have, in every outp
   expect(result.files.filter((file) => /metric-(counted-)?quorum|counted-downtime/.test(file))).toEqual([]);
 });
 
-it('durability is the time at risk divided by the losses, or a lower bound', async () => {
+it('durability is the time at risk divided by the losses, or a lower bound', NIGHTLY, async () => {
   writeTrace('a,0,0', 'a,86400,90000', 'b,86400,90000', 'c,86400,90000', 'd,863999,864000');
   const result = await place.study(
     'trace: { file: t.csv, means: wipe }\nprotocols: [multi-paxos]\nplacement: random\nset: { nodes: [3, 4] }\nseeds: 2',
@@ -58,7 +59,7 @@ it('durability is the time at risk divided by the losses, or a lower bound', asy
   });
 });
 
-it('the mean time to data loss includes what a diskless protocol loses', async () => {
+it('the mean time to data loss includes what a diskless protocol loses', NIGHTLY, async () => {
   writeTrace('a,0,0', 'a,100,110', 'b,100,110', 'c,999,1000');
   const result = await place.study(
     'trace: { file: t.csv, means: wipe }\nprotocols: [viewstamped-replication]\nseeds: 2',
@@ -71,7 +72,7 @@ it('the mean time to data loss includes what a diskless protocol loses', async (
   expect(result.warnings.map(({ kind }) => kind)).toContain('added-loss');
 });
 
-it('the quorum is counted by key, and as observed if the protocol declares none', async () => {
+it('the quorum is counted by key, and as observed if the protocol declares none', NIGHTLY, async () => {
   writeTrace('d,0,0', 'a,5,15', 'b,5,15', 'c,5,15', 'e,20,20');
   const abdWith = (faultModel: string): string =>
     `import { abd } from 'splitbrain/protocols/abd';\nexport const mine = { ...abd, faultModel: ${faultModel} };`;
@@ -95,7 +96,7 @@ it('the quorum is counted by key, and as observed if the protocol declares none'
   );
 });
 
-it('the count follows a protocol that serves without its declared quorum', async () => {
+it('the count follows a protocol that serves without its declared quorum', NIGHTLY, async () => {
   writeTrace('c,0,0', 'a,100,600', 'b,100,600', 'c,1000,1000');
   place.write(
     'modest.ts',
@@ -108,34 +109,37 @@ it('the count follows a protocol that serves without its declared quorum', async
   expect(result.warnings.map(({ kind }) => kind)).toContain('exceeds-quorum');
 });
 
-it.each([40, 90_000])('a stall of writes is one outage in a trace of %i s, and a refill avoids it', async (length) => {
-  // With seed 4, c leads throughout. The follower a returns empty, and then b fails for good.
-  writeTrace('c,0,0', 'a,3,4', `b,${0.2 * length},${length}`);
-  const protocols = '[{ name: paper, protocol: raft, options: { refillsWipedFollowers: false } }, raft]';
-  const { trace } = await place.study(
-    `trace: { file: t.csv, nodes: [a, b, c], means: wipe }\nprotocols: ${protocols}\nseeds: 4`,
-  );
-  const [heading, ...rows] = place
-    .output('runs.csv')
-    .trim()
-    .split(/\r?\n/)
-    .map((line) => line.replaceAll('"', '').split(','));
-  const [paper, refilled] = [rows[3]!, rows[7]!].map((row) =>
-    Object.fromEntries(heading!.map((name, i) => [name, Number(row[i])])),
-  );
-  const stalled = expect.closeTo(20, 0);
-  expect(paper).toMatchObject({
-    outages: 1,
-    'outages of write': 1,
-    'outages of read': 0,
-    uptime: stalled,
-    'uptime of write': stalled,
-  });
-  expect(refilled).toMatchObject({ outages: 0, uptime: 100 });
-  expect(trace!.notes.filter((note) => note.includes('refillsWipedFollowers'))).toEqual([
-    expect.stringMatching(/^raft runs with/),
-  ]);
-});
+it.each(sampled([40, 90_000], { every: 2 }))(
+  'a stall of writes is one outage in a trace of %i s, and a refill avoids it',
+  async (length) => {
+    // With seed 4, c leads throughout. The follower a returns empty, and then b fails for good.
+    writeTrace('c,0,0', 'a,3,4', `b,${0.2 * length},${length}`);
+    const protocols = '[{ name: paper, protocol: raft, options: { refillsWipedFollowers: false } }, raft]';
+    const { trace } = await place.study(
+      `trace: { file: t.csv, nodes: [a, b, c], means: wipe }\nprotocols: ${protocols}\nseeds: 4`,
+    );
+    const [heading, ...rows] = place
+      .output('runs.csv')
+      .trim()
+      .split(/\r?\n/)
+      .map((line) => line.replaceAll('"', '').split(','));
+    const [paper, refilled] = [rows[3]!, rows[7]!].map((row) =>
+      Object.fromEntries(heading!.map((name, i) => [name, Number(row[i])])),
+    );
+    const stalled = expect.closeTo(20, 0);
+    expect(paper).toMatchObject({
+      outages: 1,
+      'outages of write': 1,
+      'outages of read': 0,
+      uptime: stalled,
+      'uptime of write': stalled,
+    });
+    expect(refilled).toMatchObject({ outages: 0, uptime: 100 });
+    expect(trace!.notes.filter((note) => note.includes('refillsWipedFollowers'))).toEqual([
+      expect.stringMatching(/^raft runs with/),
+    ]);
+  },
+);
 
 it('the first election is no outage, even if a machine is down from the start', async () => {
   writeTrace('a,0,20');
@@ -156,6 +160,7 @@ it('a sweep of 100 million configurations is refused before it is listed', async
 
 it.runIf(process.platform === 'linux')(
   'a full disk is an error of the output, and the study resumes afterwards',
+  NIGHTLY,
   async () => {
     place.write('full.yaml', 'name: x\nscenarios: [abd/happy-path]\nset: { until: 1s }\nseeds: 8');
     // The shell's file size limit acts like a full disk: it truncates one write and fails the next.

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { StudyArtifact } from '../../../host/tasks/study/artifact/write-artifact.js';
+import { NIGHTLY } from '../../optional.js';
 import { Workplace } from './workplace.js';
 
 const BIN = fileURLToPath(new URL('../../../bin/splitbrain.js', import.meta.url));
@@ -79,33 +80,41 @@ it('the folder of a sweep repeats it in an empty project', async () => {
   expectRepeatable();
 });
 
-it.each(['relative', 'absolute'])('a %s pattern names the logs, and never the results of a study', async (kind) => {
-  writeProtocol();
-  const [heading, ...rows] = LOG.trim().split('\n');
-  for (const row of rows) author.write(`logs/${row[0]}.csv`, `${heading}\n${row}\n`);
-  const keysOf = (pattern: string): string =>
-    `trace: { file: ${JSON.stringify(kind === 'absolute' ? author.path(pattern) : `../${pattern}`)}, unit: s }\nprotocols: [cell.ts]`;
-  author.write('paper/x.yaml', `name: x\n${keysOf('logs/*.log')}`);
-  expect((await author.run(['study', 'paper/x.yaml'])).stderr).toMatch(
-    /trace\.file: no file matches ".*logs\/\*\.log"/,
-  );
-  await study(keysOf('**/*.csv'));
-  expect(await study(keysOf('**/*.csv'))).toContain('2 runs reused');
-  expect(filesIn(author.path('out/study-inputs/logs'))).toEqual(['a.csv', 'b.csv', 'c.csv']);
-  expectRepeatable();
-});
+it.each(['relative', 'absolute'])(
+  'a %s pattern names the logs, and never the results of a study',
+  NIGHTLY,
+  async (kind) => {
+    writeProtocol();
+    const [heading, ...rows] = LOG.trim().split('\n');
+    for (const row of rows) author.write(`logs/${row[0]}.csv`, `${heading}\n${row}\n`);
+    const keysOf = (pattern: string): string =>
+      `trace: { file: ${JSON.stringify(kind === 'absolute' ? author.path(pattern) : `../${pattern}`)}, unit: s }\nprotocols: [cell.ts]`;
+    author.write('paper/x.yaml', `name: x\n${keysOf('logs/*.log')}`);
+    expect((await author.run(['study', 'paper/x.yaml'])).stderr).toMatch(
+      /trace\.file: no file matches ".*logs\/\*\.log"/,
+    );
+    await study(keysOf('**/*.csv'));
+    expect(await study(keysOf('**/*.csv'))).toContain('2 runs reused');
+    expect(filesIn(author.path('out/study-inputs/logs'))).toEqual(['a.csv', 'b.csv', 'c.csv']);
+    expectRepeatable();
+  },
+);
 
-it('the folder of a trace repeats it, and its scenarios run, even if the log had an absolute path', async () => {
-  writeProtocol();
-  author.write('logs/fleet.csv', LOG);
-  const trace = `trace: { file: ${JSON.stringify(author.path('logs/fleet.csv'))}, unit: s, nodes: 3 }`;
-  await study(`${trace}\nprotocols: [cell.ts]`);
-  expect((await author.run(['study', 'paper/x.yaml', '--out', 'out'])).stdout).toContain('2 runs reused');
-  expectRepeatable();
-  const [scenario] = readdirSync(reader.path('moved/scenarios'));
-  const { status, stderr } = await reader.run(['run', `moved/scenarios/${scenario}`, '--skip-steady']);
-  expect(status, stderr).toBe(0);
-});
+it(
+  'the folder of a trace repeats it, and its scenarios run, even if the log had an absolute path',
+  NIGHTLY,
+  async () => {
+    writeProtocol();
+    author.write('logs/fleet.csv', LOG);
+    const trace = `trace: { file: ${JSON.stringify(author.path('logs/fleet.csv'))}, unit: s, nodes: 3 }`;
+    await study(`${trace}\nprotocols: [cell.ts]`);
+    expect((await author.run(['study', 'paper/x.yaml', '--out', 'out'])).stdout).toContain('2 runs reused');
+    expectRepeatable();
+    const [scenario] = readdirSync(reader.path('moved/scenarios'));
+    const { status, stderr } = await reader.run(['run', `moved/scenarios/${scenario}`, '--skip-steady']);
+    expect(status, stderr).toBe(0);
+  },
+);
 
 it('a file that is no code, scenario or log is named by its checksum, until the study lists it', async () => {
   const large = 'x'.repeat(10_000_001);
@@ -160,7 +169,7 @@ it('a load series is copied as a log, and an entry of `include` without an input
   expect(filesIn(author.path('out/study-inputs'))).toContain('paper/rates.csv');
 });
 
-it('a private log makes the whole folder private', () => {
+it('a private log makes the whole folder private', NIGHTLY, () => {
   author.write('fleet.csv', LOG);
   chmodSync(author.path('fleet.csv'), 0o600);
   author.write('x.yaml', 'name: x\nseeds: 2\ntrace: { file: fleet.csv, unit: s, nodes: 3 }\nprotocols: [abd]');

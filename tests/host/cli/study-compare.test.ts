@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
+import { NIGHTLY } from '../../optional.js';
 import { StudyPlace } from './study-place.js';
 
 const place = new StudyPlace();
@@ -66,7 +67,7 @@ it('compares elections that stop at their mark, in the report, the files and the
   expect(row).toContain((JSON.parse(single.stdout) as { digest: string }).digest);
 });
 
-it('tells protocols apart whose downtimes share a count, and gives a column one unit', async () => {
+it('tells protocols apart whose downtimes share a count, and gives a column one unit', NIGHTLY, async () => {
   const isDown = (host: number, hour: number): boolean =>
     hour === 2 * (host + 1) || (host < 2 && hour >= 10 && hour < 16);
   const samples = Array.from({ length: 24 }, (_, hour) =>

@@ -1,5 +1,6 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
+import { NIGHTLY } from '../../optional.js';
 import { meansOf, StudyPlace } from './study-place.js';
 
 const place = new StudyPlace();
@@ -9,7 +10,7 @@ const example = (file: string): string => readFileSync(place.path(file), 'utf8')
 
 const MESSAGES_PER_SECOND = 2_000;
 
-it.each([3, 5])('on %i nodes, each capacity is within 5 % of what its messages allow', async (nodes) => {
+it.each([3, 5])('on %i nodes, each capacity is within 5 % of what its messages allow', NIGHTLY, async (nodes) => {
   const keys = example('load.yaml').replace(/count: .*/, `count: [1, 16]\n  nodes: ${nodes}`);
   const result = await place.study(keys.replace(/seeds: .*/, 'seeds: 2'));
   expect(result.warnings).toEqual([]);
@@ -44,7 +45,7 @@ it('the quorum store spreads its messages over all nodes', async () => {
   expect(Math.abs(means!['throughput']! / capacity - 1)).toBeLessThan(0.05);
 });
 
-it('with three seeds, the outages after a crash do not look precise', async () => {
+it('with three seeds, the outages after a crash do not look precise', NIGHTLY, async () => {
   const result = await place.study(example('crash.yaml').replace(/seeds: .*/, 'seeds: 3'));
   expect(result.warnings.map(({ kind }) => kind)).toContain('few-seeds');
   for (const { estimates } of result.scenarios.slice(0, 3)) {

@@ -1,4 +1,5 @@
 import { afterAll, expect, it } from 'vitest';
+import { NIGHTLY } from '../../optional.js';
 import { meansOf, StudyPlace } from './study-place.js';
 
 const place = new StudyPlace();
@@ -64,7 +65,7 @@ it('a client of a leaderless store asks the replica at its own site, or else the
   });
 });
 
-it('the result states the default jitter', async () => {
+it('the result states the default jitter', NIGHTLY, async () => {
   const result = await place.study(`${geography('nodes: [east, west, far]')}\nprotocols: [quorum]`);
   expect(result.trace!.notes).toContainEqual(expect.stringContaining('100 to 110 %'));
   expect(meansOf(result)[0]!['p50 at far']).toEqual(withinTwoPercent(1.05 * TO_QUORUM.far + 1.25));

@@ -1,6 +1,7 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
 import { importShape } from '../../../host/tasks/import/import-report.js';
+import { NIGHTLY } from '../../optional.js';
 import { meansOf, StudyPlace } from './study-place.js';
 
 const place = new StudyPlace();
@@ -42,7 +43,7 @@ it('`import` draws neither a gap in the probes nor the link of a host that is do
   expect(readFileSync(place.path('gap.svg'), 'utf8')).toContain('a – b no probes');
 });
 
-it("the example's partial partition stalls Raft, unless it has pre-vote and checkQuorum", async () => {
+it("the example's partial partition stalls Raft, unless it has pre-vote and checkQuorum", NIGHTLY, async () => {
   const example = readFileSync(place.path('links.yaml'), 'utf8').replace(/^name: .*/m, '');
   const [plain, guarded] = meansOf(await place.study(example.replace(/seeds: .*/, 'seeds: 2')));
   expect([plain!['quorum'], guarded!['quorum']]).toEqual([100, 100]);
@@ -58,7 +59,7 @@ it('the time without a connected quorum is counted over the placements', async (
   expect(means!['counted downtime']! / 1_000).toBeCloseTo(100 / 4, -1);
 });
 
-it('skipping does not miss a disruption that begins after a long election timeout', async () => {
+it('skipping does not miss a disruption that begins after a long election timeout', NIGHTLY, async () => {
   // Nothing reaches c, whose requests for votes depose every leader.
   writeCuts('a,c,20,320', 'b,c,20,320', 'a,b,0,1', 'b,a,399,400');
   const options = '{ electionTimeoutMsMin: 5000, electionTimeoutMsMax: 6000 }';
@@ -69,7 +70,7 @@ it('skipping does not miss a disruption that begins after a long election timeou
   expect(Math.abs(skipped!['downtime']! / full!['downtime']! - 1)).toBeLessThan(0.05);
 });
 
-it('a placement at distant sites is not down because another one is near', async () => {
+it('a placement at distant sites is not down because another one is near', NIGHTLY, async () => {
   const pairs = ['a,b,1', 'a,c,1', 'b,c,1', 'a,d,300', 'b,d,300', 'c,d,300'];
   const rows = [0, 20, 40].flatMap((time) => pairs.map((pair) => `${time},${pair}`));
   place.write('far.csv', ['time,source,target,latency', ...rows].join('\n'));
@@ -94,7 +95,7 @@ async function downtimeSeconds(study: string): Promise<{ mean: number; low: numb
   return { mean: mean! / 1_000, low: low! / 1_000, high: high! / 1_000 };
 }
 
-it('no estimate depends on the order of the rows or on the names of the sites', async () => {
+it('no estimate depends on the order of the rows or on the names of the sites', NIGHTLY, async () => {
   const downtimeOf = (rows: readonly string[]) => {
     writeCuts(...rows);
     return downtimeSeconds(`${ZAB}\nseeds: 5`);
@@ -130,7 +131,7 @@ it('a node that is no replica of a key can coordinate its quorum', async () => {
   ]);
 });
 
-it('a period of loss is not skipped as steady', async () => {
+it('a period of loss is not skipped as steady', NIGHTLY, async () => {
   const lossy = ['a,b', 'a,c', 'b,c'].map((pair) => `${pair},10,210,30%`);
   place.write('loss.csv', ['source,target,start,end,loss', 'a,b,0,1,100%', ...lossy].join('\n'));
   const study = 'trace: loss.csv\nprotocols: [raft]\nclients: { think: 100ms }\noutageAfter: 400ms\nseeds: 3';

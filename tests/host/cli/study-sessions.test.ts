@@ -1,4 +1,5 @@
 import { afterAll, expect, it } from 'vitest';
+import { NIGHTLY } from '../../optional.js';
 import { meansOf, StudyPlace } from './study-place.js';
 
 const place = new StudyPlace();
@@ -9,7 +10,7 @@ const PAUSES = 'trace: { file: t.csv, nodes: [a, b, c], means: pause }\nseeds: 2
 const CHECK = 'check: { consistency: linearizable, model: kv }';
 place.write('t.csv', 'node,start,end\na,3,6\nb,9,12\nc,15,18\na,21,24\nb,27,30\nc,39,40');
 
-it('a resent write is a further operation for a protocol without sessions', async () => {
+it('a resent write is a further operation for a protocol without sessions', NIGHTLY, async () => {
   const result = await place.study(`${PAUSES}\nprotocols: [abd]`);
   expect(result.scenarios).toMatchObject([{ violations: 0, undecided: 0 }]);
   expect(meansOf(result)).toMatchObject([{ availability: 100 }]);

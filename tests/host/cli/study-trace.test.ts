@@ -4,6 +4,7 @@ import { afterAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { studyShape } from '../../../analysis/report/json/study-report.js';
 import { readStudy } from '../../../host/tasks/study/plan.js';
+import { NIGHTLY } from '../../optional.js';
 import { Workplace } from './workplace.js';
 
 const place = new Workplace();
@@ -69,7 +70,7 @@ it('every swept node comes from the trace, and the result names the placement', 
   expect(result.trace!.placements![0]).toContain('most-failures');
 });
 
-it('all protocols get the same placements, at random or spread over racks', async () => {
+it('all protocols get the same placements, at random or spread over racks', NIGHTLY, async () => {
   const result = await fleetStudy(
     RACKS,
     `trace: { file: fleet.csv, nodes: 3 }
@@ -83,7 +84,7 @@ set: { placement: [random, spread] }`,
   expect(faultsOf('abd')).toEqual(faultsOf('quorum'));
 });
 
-it("a user's protocol replaces a member before the next one fails", async () => {
+it("a user's protocol replaces a member before the next one fails", NIGHTLY, async () => {
   place.write(
     'mine.ts',
     "import { raft } from 'splitbrain/protocols/raft';\nexport const mine = { ...raft, name: 'mine' };",
@@ -99,7 +100,7 @@ set: { replacement.copy: [10min, 1h] }`,
   expect(result.warnings.map(({ kind }) => kind)).not.toContain('unreplaced');
 });
 
-it('a client shares the latencies and the partitions of its site', async () => {
+it('a client shares the latencies and the partitions of its site', NIGHTLY, async () => {
   place.write('sites.csv', 'site,x,y,z\nx,0,10,40\ny,10,0,30\nz,40,30,0\n');
   const result = await fleetStudy(
     'node,start_s,end_s\ny,0,0\nx,0,0\nz,100,200\n',

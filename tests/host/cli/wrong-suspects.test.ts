@@ -4,14 +4,20 @@ import type { Explanation } from '../../../analysis/diagnosis/explain/explanatio
 import { withoutGuesses } from '../../../analysis/diagnosis/explain/suspect.js';
 import { briefStoryLines } from '../../../analysis/report/text/explain-screen.js';
 import { silentTerminal } from '../../../analysis/report/text/terminal.js';
-import { Workplace } from './workplace.js';
+import { getOrInsert } from '../../../base/maps.js';
+import { NIGHTLY, sampled } from '../../optional.js';
+import { Workplace, type Done } from './workplace.js';
 
 const place = new Workplace();
 cpSync(new URL('../../fixtures/wrong-suspects', import.meta.url), place.folder, { recursive: true });
 afterAll(() => place.remove());
 
+/** Explaining a repro takes seconds, and several tests read the same one. */
+const explanations = new Map<string, Promise<Done>>();
+
 async function explained(file: string) {
-  const explanation = JSON.parse((await place.run(['explain', file, '--json'])).stdout) as Explanation;
+  const { stdout } = await getOrInsert(explanations, file, () => place.run(['explain', file, '--json']));
+  const explanation = JSON.parse(stdout) as Explanation;
   const { keySteps = [], suspects } = explanation;
   const step = (text: string) => {
     const { says, source } = keySteps.find((link) => link.says.includes(text)) ?? {};
@@ -28,30 +34,33 @@ it('suspects the recovery that has skipped a record, and not the cleanup of the 
   expect(step('stores x = 1 in table.data.x').says).toContain('where it will outlast the later write of x = 2');
 });
 
-it('suspects the recovery that reads only the last segment', async () => {
+it('suspects the recovery that reads only the last segment', NIGHTLY, async () => {
   const { suspects } = await explained('segments-last.json');
   expect(suspects.map(({ says }) => says)).toEqual(['n1 restarts and does not load z = 6 from segments[0]']);
 });
 
-it('does not suspect a cleanup that a false confirmation has allowed, and shows both steps', async () => {
+it('does not suspect a cleanup that a false confirmation has allowed, and shows both steps', NIGHTLY, async () => {
   const { step, suspects } = await explained('slots-restore.json');
   expect(suspects).toEqual([]);
   expect(step('removes the last stored copy of x = 1').code).toContain('node.durable.log = [];');
   expect(step('n1: sends Restored to n2').code).toContain("node.bug('confirms-failed-restore')");
 });
 
-it.each(['slots-tombstone.json', 'handover-probe.json'])('prints the line of every step of %s', async (file) => {
-  const { keySteps, screen } = await explained(file);
-  const handled = keySteps.filter(({ did, at }) => did !== '' && at.length > 0);
-  expect(handled.length).toBeGreaterThan(10);
-  for (const { says, source } of handled) {
-    const { file: name, line } = source!.statement ?? source!;
-    const caller = source!.caller === undefined ? '' : `:${source!.caller.line} → `;
-    expect(screen).toContain(`${says.replaceAll(/\s+/g, ' ')} ${name}${caller}:${line}`);
-  }
-});
+it.each(sampled(['slots-tombstone.json', 'handover-probe.json'], { every: 2 }))(
+  'prints the line of every step of %s',
+  async (file) => {
+    const { keySteps, screen } = await explained(file);
+    const handled = keySteps.filter(({ did, at }) => did !== '' && at.length > 0);
+    expect(handled.length).toBeGreaterThan(10);
+    for (const { says, source } of handled) {
+      const { file: name, line } = source!.statement ?? source!;
+      const caller = source!.caller === undefined ? '' : `:${source!.caller.line} → `;
+      expect(screen).toContain(`${says.replaceAll(/\s+/g, ' ')} ${name}${caller}:${line}`);
+    }
+  },
+);
 
-it('shows what a step has committed, although a lowered threshold makes it compact too', async () => {
+it('shows what a step has committed, although a lowered threshold makes it compact too', NIGHTLY, async () => {
   const { step, screen } = await explained('handover-probe.json');
   expect(step('n3 → n2  Probe').says).toContain('data.x = 1');
   expect(screen).toContain('snapshotEvery = 1, in place of 10 (for this run; the bug may not need it)');
@@ -69,7 +78,7 @@ it('names the repro of a failing variation after it, although it keeps the seed 
   expect((await place.run(['replay', 'half-fixed.json'])).stdout).toMatch(/reproduce .*-variation-\d+\.json/);
 });
 
-it('shows the last renewal of the lease under which a stale read was served', async () => {
+it('shows the last renewal of the lease under which a stale read was served', NIGHTLY, async () => {
   const { step } = await explained('handover-lease.json');
   expect(step('ackedAt').says).toMatch(/→ n1 {2}Appended .* n1: peers\.n\d\.ackedAt = now − 2 ms/);
   expect(step('ackedAt').code).toContain('peer.ackedAt = ');

@@ -4,6 +4,7 @@ import { makeProgram } from '../../../host/cli/main.js';
 import { terminalOf } from '../../../host/cli/terminal.js';
 import { WorkerPool } from '../../../host/workers/pool/pool.js';
 import type { Done, Workplace } from '../cli/workplace.js';
+import { sampled } from '../../optional.js';
 import {
   commandPlace,
   ENVIRONMENT,
@@ -88,7 +89,12 @@ describe('a secret', () => {
 });
 
 describe('repeating', () => {
-  it.each(WRITING_ROWS.filter(({ runsOnce }) => runsOnce === undefined))('`$line` adds no file', async (row) => {
+  it.each(
+    sampled(
+      WRITING_ROWS.filter(({ runsOnce }) => runsOnce === undefined),
+      { every: 5, from: 1 },
+    ),
+  )('`$line` adds no file', async (row) => {
     const before = [...results().keys()];
     const { status, stderr } = await run(row);
     expect([0, 1, 3], stderr).toContain(status);
@@ -97,7 +103,7 @@ describe('repeating', () => {
 });
 
 describe('an edit', () => {
-  it.each(WRITING_ROWS)('survives `$line`', async (row) => {
+  it.each(sampled(WRITING_ROWS, { every: 5, from: 2 }))('survives `$line`', async (row) => {
     const names = [...results().keys()].filter((name) => isOutputOf(row, name));
     for (const name of names)
       appendFileSync(place.path(name), `\n${/\.[cm]?[jt]s$/.test(name) ? '//' : '#'} my ${name}\n`);

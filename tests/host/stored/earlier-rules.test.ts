@@ -9,6 +9,7 @@ import { scenarioNamed } from '../../../host/api/scenarios.js';
 import { expectFixed, expectHolds, expectNoFailure } from '../../../host/api/testing.js';
 import { LiveEngine } from '../../../visualizer/live/live-engine.js';
 import { Workplace } from '../cli/workplace.js';
+import { NIGHTLY, sampled } from '../../optional.js';
 
 const place = new Workplace();
 afterAll(() => place.remove());
@@ -49,7 +50,7 @@ describe('a failure that only earlier rules allow', () => {
     expect(await jsonOf('replay', 'current.json', '--runs', '1')).toMatchObject({ status: 3, failure: 'gone' });
   });
 
-  it.each(['explain', 'shrink'])('leaves %s undecided', async (command) => {
+  it.each(sampled(['explain', 'shrink'], { every: 2, from: 1 }))('leaves %s undecided', async (command) => {
     const { status, stderr } = await place.run([command, 'repro.json']);
     expect([status, stderr]).toEqual([3, expect.stringContaining('neither its run nor a search violates No Majority')]);
   });
@@ -101,7 +102,7 @@ describe("a failure whose saved run passes with today's rules", () => {
     expect([replayed.failure, replayed.earlierRules]).toEqual(['there', undefined]);
   });
 
-  it('is found again by expectHolds', () => {
+  it('is found again by expectHolds', NIGHTLY, () => {
     const {
       format: _,
       version: __,

@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
 import { Workplace } from '../cli/workplace.js';
+import { NIGHTLY } from '../../optional.js';
 
 const place = new Workplace();
 afterAll(() => place.remove());
@@ -40,14 +41,14 @@ it('a longer campaign of other code is kept aside, and --resume finds it again',
   expect(filesIn('kept', '.campaign')).toEqual(['mine-yaml.campaign']);
 });
 
-it('--resume prefers the longest campaign of this code', async () => {
+it('--resume prefers the longest campaign of this code', NIGHTLY, async () => {
   await fuzz(SCENARIO, 'longest', 6);
   await fuzz(EDITED, 'longest', 2);
   await fuzz(SCENARIO, 'longest', 3);
   expect(await fuzz(SCENARIO, 'longest', 1, '--resume')).toMatchObject({ runs: 6 });
 });
 
-it('a campaign of other code that is not longer is replaced', async () => {
+it('a campaign of other code that is not longer is replaced', NIGHTLY, async () => {
   await fuzz(SCENARIO, 'replaced', 2);
   expect((await fuzz(EDITED, 'replaced', 2)).stderr).not.toContain('earlier');
   expect(filesIn('replaced', '.campaign')).toEqual(['mine-yaml.campaign']);

@@ -8,6 +8,7 @@ import { faultFreeThresholds } from '../../../harness/timeline/fault-free-thresh
 import { measureScenario } from '../../../host/tasks/study/measure-scenario.js';
 import type { Measurements } from '../../../host/tasks/study/measured.js';
 import { crash, store, type NodeOutage } from '../../harness/timeline/stores.js';
+import { byTier } from '../../optional.js';
 
 const seed = '1';
 const UNTIL = seconds(8);
@@ -79,7 +80,7 @@ it('downtime equals a naive count, and covers the time in which all nodes were d
     const uptimeMax = 100 * (1 - least / (service.to - service.from));
     for (const { request } of operations) expect(uptimeOf(run, request)).toBeLessThanOrEqual(uptimeMax + 1e-9);
   });
-  await fc.assert(property, { seed: 1, numRuns: 30 });
+  await fc.assert(property, { seed: 1, numRuns: byTier(4, 30) });
 });
 
 const patient = { count: 4, rate: 20, timeout: '60s', retry: true };

@@ -7,6 +7,7 @@ import { metricsOf, sumUp } from '../../../host/tasks/study/results.js';
 import { serviceWarnings } from '../../../host/tasks/study/service-warnings.js';
 import { executeRun } from '../../../host/workers/jobs/run-job.js';
 import { crash, store } from '../../harness/timeline/stores.js';
+import { NIGHTLY } from '../../optional.js';
 
 const studyOf = (fields: object = {}) =>
   readStudy(JSON.stringify({ name: 'x', scenarios: ['store'], ...fields }), 'x.yaml');
@@ -61,7 +62,7 @@ const electionAfter = (timeoutMs: number) => ({
   clients: { count: 1, operations: [{ request: 'read' }], target: 'sticky', think: '500ms' },
 });
 
-it('waits for an election of 100 s', () => {
+it('waits for an election of 100 s', NIGHTLY, () => {
   const { options } = electionAfter(100_000);
   const restart = ['n1', 'n2', 'n3'].map((node) => crash(node, 500_000, 100));
   // The first election takes as long, but precedes the measured 900 s.
@@ -71,7 +72,7 @@ it('waits for an election of 100 s', () => {
   });
 });
 
-it('gives bounds if a quorum is still silent after the budget of 2,048 s', () => {
+it('gives bounds if a quorum is still silent after the budget of 2,048 s', NIGHTLY, () => {
   expect(meansOf(store('raft', '20480s', [], electionAfter(5_000_000)))).toMatchObject({
     'uptime at least': 0,
     'uptime at most': expect.closeTo(90, 0),

@@ -1,5 +1,6 @@
 import { afterAll, expect, it } from 'vitest';
 import { Workplace } from '../cli/workplace.js';
+import { NIGHTLY } from '../../optional.js';
 
 const place = new Workplace();
 afterAll(() => place.remove());
@@ -46,7 +47,7 @@ function command(...args: string[]) {
 }
 const fuzz = (file: string) => command('fuzz', file, '--seed', '61', '--runs', '1', '--no-shrink');
 
-it('a hang that needs an unclaimed torn write is a question, whose repro hangs', () => {
+it('a hang that needs an unclaimed torn write is a question, whose repro hangs', NIGHTLY, () => {
   const { status, report } = fuzz(place.write('torn.mjs', records(false)));
   expect(status).toBe(3);
   expect(report.warnings).toMatchObject([

@@ -5,6 +5,7 @@ import type { Executor, Job, ResultOf, SubmitOptions, TaskOptions } from '../../
 import { exercises } from '../../../teaching/exercises/index.js';
 import { toyScenario, Workplace } from '../cli/workplace.js';
 import { node } from '../built.js';
+import { NIGHTLY } from '../../optional.js';
 
 const place = new Workplace();
 const pool = new node.WorkerPool();
@@ -85,7 +86,7 @@ it('a study gives the same results when jobs finish out of order', async () => {
   await expectSameResults((out, options) => node.runStudy(file, { out, ...options }));
 });
 
-it('grading gives the same results when jobs finish out of order', async () => {
+it('grading gives the same results when jobs finish out of order', NIGHTLY, async () => {
   place.write('class/anna.ts', `${exercises[0]!.start}\nthrow new Error('unfinished');\n`);
   place.write('class/ben.ts', 'export const answer = 42;\n');
   const kinds = await expectSameResults((out, options) =>

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { runScenario } from '../../../harness/index.js';
 import { inMacrotask } from '../../../programs/index.js';
 import { fuzzSeed } from '../../../analysis/search/index.js';
+import { NIGHTLY } from '../../optional.js';
 import { adds, replicatedSet, type SetOptions } from './replicated-set.js';
 
 function runSet(options: SetOptions = {}) {
@@ -98,7 +99,7 @@ test('keeps must name declared requests', () => {
   expect(() => replicatedSet({ define: { convergence: { keeps: ['ad'] } } })).toThrow('unknown request "ad"');
 });
 
-test.each(['dense', 'walk', 'phases'])('every seed of the strategy %s is judged', async (strategy) => {
+test.each(['dense', 'walk', 'phases'])('every seed of the strategy %s is judged', NIGHTLY, async (strategy) => {
   const clients = {
     count: 2,
     think: '100ms',

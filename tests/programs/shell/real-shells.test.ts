@@ -9,9 +9,10 @@ import type { Dialect } from '../../../programs/shell/dialect.js';
 import { BASH, SH } from '../../../programs/shell/dialects.js';
 import type { SourceText } from '../../../programs/shell/source.js';
 import { folderWith, printed, runPrograms } from '../programs.js';
+import { byTier } from '../../optional.js';
 import { FILES, scripts } from './generated-scripts.js';
 
-const RUNS = 1000 * Number(process.env['SOAK'] ?? 1);
+const RUNS = byTier(150, 1000) * Number(process.env['SOAK'] ?? 1);
 const REFUSED_FRACTION_MAX = 0.3;
 
 /** Returns the output of each script, followed by its status. */

@@ -4,6 +4,7 @@ import { inMacrotask } from '../../../host/api/runtime.js';
 import { ms, type Fault } from '../../../engine/index.js';
 import { runScenario, type Scenario } from '../../../harness/index.js';
 import { printed, scenarioOf } from '../programs.js';
+import { byTier } from '../../optional.js';
 
 /** The statements of a generated program. `fd` is the file that it has opened last. */
 const CALLS = {
@@ -37,6 +38,7 @@ function programOf(calls: readonly Call[]): string {
     }`;
 }
 
+const RUNS = byTier(8, 40);
 const SET_UP_CALLS = 3;
 const kill = { do: 'crash', scope: 'process', target: 'n1', for: ms(1) } as const;
 
@@ -80,8 +82,8 @@ test('every state that a kill leaves with tornWrites: false is possible without 
     removed += usual.length - denied.length;
   };
   const calls = fc.array(call, { minLength: 2, maxLength: 6 });
-  await fc.assert(fc.property(calls, isSubset), { seed: 1, numRuns: 40 });
-  expect(removed).toBeGreaterThan(10);
+  await fc.assert(fc.property(calls, isSubset), { seed: 1, numRuns: RUNS });
+  expect(removed).toBeGreaterThan(RUNS / 4);
 });
 
 test('a journal keeps its acknowledged records', async () => {

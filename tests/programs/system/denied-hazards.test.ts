@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { inMacrotask } from '../../../host/api/runtime.js';
 import { runScenario, scenarioNamed, withSettings } from '../../../host/api/scenarios.js';
 import { printed, runPrograms, scenarioOf } from '../programs.js';
+import { sampled } from '../../optional.js';
 
 const seeds = (count) => Array.from({ length: count }, (_, i) => String(i + 1));
 const denying = (fault) => ({ tolerates: { [fault]: false } });
@@ -141,7 +142,7 @@ describe('tornWrites: false', () => {
     return restart === 0 ? 0 : versionAt(restart - 1) - versionAt(restart);
   };
 
-  it.each(Object.keys(SAVES))(
+  it.each(sampled(Object.keys(SAVES), { every: 6, from: 1 }))(
     'lets a power failure lose versions, but leave only whole ones, with %s',
     async (name) => {
       expect(failures(await runsOf(SAVES[name], 'machine'))).not.toEqual([]);
@@ -151,11 +152,14 @@ describe('tornWrites: false', () => {
     },
   );
 
-  it.each(Object.keys(SAVES))('lets a killed process lose no saved version, with %s', async (name) => {
-    const runs = await runsOf(SAVES[name], 'process', denying('tornWrites'));
-    expect(failures(runs)).toEqual([]);
-    expect(runs.filter((run) => versionsLost(run) > 0)).toEqual([]);
-  });
+  it.each(sampled(Object.keys(SAVES), { every: 6, from: 2 }))(
+    'lets a killed process lose no saved version, with %s',
+    async (name) => {
+      const runs = await runsOf(SAVES[name], 'process', denying('tornWrites'));
+      expect(failures(runs)).toEqual([]);
+      expect(runs.filter((run) => versionsLost(run) > 0)).toEqual([]);
+    },
+  );
 
   it('does not follow from disk: false', async () =>
     expect(failures(await runsOf(SAVES.writeFileSync, 'process', { disk: false }))).not.toEqual([]));

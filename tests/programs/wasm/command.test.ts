@@ -8,6 +8,7 @@ import { definePrograms, inMacrotask } from '../../../host/api/runtime.js';
 import { loadWasmProgram } from '../../../programs/wasm/wasm-program.js';
 import { Workplace } from '../../host/cli/workplace.js';
 import { folderWith } from '../programs.js';
+import { NIGHTLY } from '../../optional.js';
 import { GOPATH, lacksGoPackage } from './gopath.js';
 import { BUILD_MS, GO_NODE, lacksGo, lacksRust, RUST_NODE } from './probes.js';
 
@@ -60,7 +61,7 @@ describe.skipIf(lacksGo)('Go', { timeout: BUILD_MS }, () => {
     expect(stripped.stdout).toMatch(/unsupported calls[^]*blocked goroutines/);
   });
 
-  it("runs the manual's scenario, with JavaScript between two Go nodes", async () => {
+  it("runs the manual's scenario, with JavaScript between two Go nodes", NIGHTLY, async () => {
     const guide = readFileSync(inProject('docs/reference/maelstrom.md'), 'utf8');
     const text = /```text\n([^`]*)```/.exec(guide)![1]!.replace('10s', '1s');
     cpSync(inProject('examples/maelstrom-broadcast.mjs'), place.path('node.js'));
@@ -69,7 +70,7 @@ describe.skipIf(lacksGo)('Go', { timeout: BUILD_MS }, () => {
     expect((await command('verify mixed.yaml')).status).toBe(0);
   });
 
-  it('stops a node that spins', () => {
+  it('stops a node that spins', NIGHTLY, () => {
     definePrograms({ programs: GO_NODE });
     const clients = { count: 1, operations: [{ request: 'echo', args: ['spin'] }] };
     place.write(
@@ -97,32 +98,40 @@ describe.skipIf(lacksGo)('Go', { timeout: BUILD_MS }, () => {
     expect(await place.refusal(['maelstrom', '--bin', bin])).toContain(message);
   });
 
-  it.skipIf(lacksEtcd)("passes etcd's raft through faults, unless a deposed leader reads locally", async () => {
-    vi.stubEnv('GO111MODULE', 'off');
-    vi.stubEnv('GOPATH', GOPATH);
-    const faults = [
-      { do: 'partition', shape: { isolate: 'subject' }, when: { sent: 'MsgHeartbeat', from: '1s' }, for: '3s' },
-      { do: 'crash', target: 'all', scope: 'machine', at: '5s', for: '100ms' },
-    ];
-    const scenario = withSettings(await loadScenario(inProject('examples/etcd-raft/scenario.yaml')), {
-      faults: JSON.stringify(faults),
-      until: '6s',
-    });
-    expect((await run(scenario)).verdict).toBe('ok');
-    expect((await run(withSettings(scenario, { 'options.BUG': 'local-read' }))).violations).toMatchObject([
-      { property: 'linearizable' },
-    ]);
-  });
-});
-
-it.skipIf(lacksRust)('rebuilds a Rust file that was replaced by an older one', { timeout: BUILD_MS }, async () => {
-  const path = place.path('rust');
-  cpSync(`${RUST_NODE}/Cargo.toml`, `${path}/Cargo.toml`);
-  place.write('rust/src/main.rs', 'fn main() { std::process::exit(4) }');
-  const { violations } = await run(maelstromScenario({ bin: `${path}/src/main.rs` }));
-  expect(violations[0]!.message).toContain('exited with status 4');
-  utimesSync(place.path(place.write('rust/src/main.rs', 'fn main() { missing() }')), 1, 1);
-  expect(() => loadWasmProgram({ language: 'rust', path })).toThrow(
-    /cannot find function `missing`[^]*src\/main.rs:1:13/,
+  it.skipIf(lacksEtcd)(
+    "passes etcd's raft through faults, unless a deposed leader reads locally",
+    NIGHTLY,
+    async () => {
+      vi.stubEnv('GO111MODULE', 'off');
+      vi.stubEnv('GOPATH', GOPATH);
+      const faults = [
+        { do: 'partition', shape: { isolate: 'subject' }, when: { sent: 'MsgHeartbeat', from: '1s' }, for: '3s' },
+        { do: 'crash', target: 'all', scope: 'machine', at: '5s', for: '100ms' },
+      ];
+      const scenario = withSettings(await loadScenario(inProject('examples/etcd-raft/scenario.yaml')), {
+        faults: JSON.stringify(faults),
+        until: '6s',
+      });
+      expect((await run(scenario)).verdict).toBe('ok');
+      expect((await run(withSettings(scenario, { 'options.BUG': 'local-read' }))).violations).toMatchObject([
+        { property: 'linearizable' },
+      ]);
+    },
   );
 });
+
+it.skipIf(lacksRust)(
+  'rebuilds a Rust file that was replaced by an older one',
+  { ...NIGHTLY, timeout: BUILD_MS },
+  async () => {
+    const path = place.path('rust');
+    cpSync(`${RUST_NODE}/Cargo.toml`, `${path}/Cargo.toml`);
+    place.write('rust/src/main.rs', 'fn main() { std::process::exit(4) }');
+    const { violations } = await run(maelstromScenario({ bin: `${path}/src/main.rs` }));
+    expect(violations[0]!.message).toContain('exited with status 4');
+    utimesSync(place.path(place.write('rust/src/main.rs', 'fn main() { missing() }')), 1, 1);
+    expect(() => loadWasmProgram({ language: 'rust', path })).toThrow(
+      /cannot find function `missing`[^]*src\/main.rs:1:13/,
+    );
+  },
+);

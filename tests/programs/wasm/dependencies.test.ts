@@ -10,6 +10,7 @@ import { boltTables } from '../../../programs/web/state/bolt-tables.js';
 import { FileSystem } from '../../../programs/system/fs/file-system.js';
 import { buildGo } from '../../../programs/wasm/go/go-project.js';
 import { folderWith, printed } from '../programs.js';
+import { NIGHTLY } from '../../optional.js';
 import { lacksGoPackage, GOPATH } from './gopath.js';
 import { BUILD_MS, lacksGo, notChecked, probe } from './probes.js';
 
@@ -92,6 +93,7 @@ describe.skipIf(lacksGo)('dependencies of Go programs', { timeout: BUILD_MS }, (
 
   it.skipIf(lacksGoPackage('github.com/hashicorp/raft-boltdb'))(
     'passes hashicorp/raft, but not its two bugs',
+    NIGHTLY,
     async () => {
       vi.stubEnv('GO111MODULE', 'off');
       vi.stubEnv('GOPATH', GOPATH);
@@ -122,6 +124,7 @@ describe.skipIf(lacksGo)('dependencies of Go programs', { timeout: BUILD_MS }, (
 
   it.skipIf(lacksGoPackage('github.com/hashicorp/raft'))(
     'sees a term of hashicorp/raft fall, but only with the fast path for heartbeats',
+    NIGHTLY,
     async () => {
       vi.stubEnv('GO111MODULE', 'off');
       vi.stubEnv('GOPATH', GOPATH);

@@ -14,6 +14,7 @@ import { confirmFix } from '../../../analysis/search/fixes/confirm-fix.js';
 import { localFixHost } from '../../../analysis/search/fixes/local-fix-host.js';
 import { fuzzSeed } from '../../../analysis/search/index.js';
 import { printed } from '../programs.js';
+import { NIGHTLY } from '../../optional.js';
 import { BUILD_MS, findsLeaks, lacksGo, lineThat, notChecked } from './probes.js';
 
 const FOLDER = fileURLToPath(new URL('go-test/', import.meta.url));
@@ -112,7 +113,7 @@ describe.skipIf(lacksGo)('go test as a program', () => {
     expect(haveSameCause(first, await failureOf('SecondCaller', '1'))).toBe(false);
   });
 
-  it('confirms the fix of a test that takes several seconds', async () => {
+  it('confirms the fix of a test that takes several seconds', NIGHTLY, async () => {
     const FLAGS = '-run FirstCaller';
     const { repro } = await inMacrotask(() => fuzzSeed(scenarioWith(FLAGS), '1', { settings: {} }));
     const resultWith = async (FIXED: string) => {

@@ -4,6 +4,7 @@ import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ClockReadings } from '../../../programs/wasm/wasi/clock-readings.js';
 import { nativeExecutable } from '../../../programs/wasm/wasm-program.js';
 import { folderWith, printed } from '../programs.js';
+import { NIGHTLY } from '../../optional.js';
 import {
   answersOfSeeds,
   BUILD_MS,
@@ -45,7 +46,7 @@ describe.each([
     expect((await probe(node, ['timeout', 'timeout'], {}, { faults })).answers).toEqual([2, 3]);
   });
 
-  test('loses or tears only unsynced writes, and only in a power failure', async () => {
+  test('loses or tears only unsynced writes, and only in a power failure', NIGHTLY, async () => {
     const lengths = (await answersOfSeeds(20, node, ['write', 'load'], crash('machine'))) as number[];
     expect(lengths).toContain(0);
     expect(lengths.some((length) => length > 0 && length < 4000)).toBe(true);

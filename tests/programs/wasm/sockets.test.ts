@@ -11,6 +11,7 @@ import { ProgramTable } from '../../../programs/program-table.js';
 import { overlayOf } from '../../../programs/wasm/go/overlay.js';
 import { folderWith, printed } from '../programs.js';
 import { lacksPostgres } from '../web/services/postgres/script.js';
+import { NIGHTLY, sampled } from '../../optional.js';
 import { BUILD_MS, GO_NODE, lacksGo, lineThat } from './probes.js';
 
 const FOLDER = fileURLToPath(new URL('go-sockets/', import.meta.url));
@@ -130,11 +131,16 @@ describe.skipIf(lacksGo)('an ordinary Go program', () => {
     expect((await run(counter({ VIA }), { trace: undefined })).result.digest).toBe(result.digest);
   });
 
-  it.each([
-    ['stream', 'is still waiting', 'ignores its client'],
-    ['nil', 'a handler crashed', 'dereferences nil'],
-    ['map', 'assignment to entry in nil map', 'writes to a nil map'],
-  ])('locates an HTTP handler with the bug %s', async (BUG, text, comment) => {
+  it.each(
+    sampled(
+      [
+        ['stream', 'is still waiting', 'ignores its client'],
+        ['nil', 'a handler crashed', 'dereferences nil'],
+        ['map', 'assignment to entry in nil map', 'writes to a nil map'],
+      ],
+      { every: 3, from: 1 },
+    ),
+  )('locates an HTTP handler with the bug %s', async (BUG, text, comment) => {
     const { violations, warnings } = await run({ ...counter({ BUG }, '400ms'), until: '2s' });
     expect([...violations, ...warnings].find(({ message }) => message.includes(text))?.stack?.[0]).toMatchObject(
       lineThat(comment, join(FOLDER, 'main.go')),
@@ -172,16 +178,19 @@ describe.skipIf(lacksGo)('an ordinary Go program', () => {
     await expect(run({ clients })).rejects.toThrow('cannot read the arguments {"value":"x"} of add');
   });
 
-  it('loses an update between two critical sections', async () => {
+  it('loses an update between two critical sections', NIGHTLY, async () => {
     expect((await run({ ...counter({ BUG: 'lost-update' }, '1ms'), until: '2s' })).violations).toHaveLength(1);
   });
 
-  it.each(['http', 'rpc'])('shows the line at which a handler of %s hangs', async (VIA) => {
-    const { warnings } = await run(counter({ VIA, BUG: 'hang' }));
-    expect(warnings.find(({ kind }) => kind === 'hang')?.stack?.[0]).toMatchObject(
-      lineThat('hangs', join(FOLDER, 'main.go')),
-    );
-  });
+  it.each(sampled(['http', 'rpc'], { every: 2, from: 1 }))(
+    'shows the line at which a handler of %s hangs',
+    async (VIA) => {
+      const { warnings } = await run(counter({ VIA, BUG: 'hang' }));
+      expect(warnings.find(({ kind }) => kind === 'hang')?.stack?.[0]).toMatchObject(
+        lineThat('hangs', join(FOLDER, 'main.go')),
+      );
+    },
+  );
 
   it(
     'is told from a Maelstrom node',

@@ -14,13 +14,14 @@ import { simulationConfig } from '../../../harness/index.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 import { fuzzKeptSeed } from '../../analysis/search/kept-seed.js';
+import { NIGHTLY } from '../../optional.js';
 
 describe('under faults', () => {
   it.each([
     ['abd/stormy', 60],
     ['abd/unsynced-disk', 15],
     ['abd/single-writer', 15],
-  ])('%s: swarms find no violation', (name, seeds) => {
+  ])('%s: swarms find no violation', NIGHTLY, (name, seeds) => {
     const scenario = { ...named(name), until: seconds(2) };
     for (let seed = 1; seed <= seeds; seed++) {
       const outcome = fuzzSeed(scenario, `${seed}`, { settings: {}, both: seed % 20 === 0 });

@@ -7,10 +7,11 @@ import { runScenario, simulationConfig } from '../../../harness/index.js';
 import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
+import { NIGHTLY } from '../../optional.js';
 
 const STORMY = ['caching/stormy', 'caching/stormy-through'];
 
-describe('swarms find no violation', () => {
+describe('swarms find no violation', NIGHTLY, () => {
   it.each(STORMY)('%s', (name) => {
     for (let seed = 1; seed <= 10; seed++) {
       const { added } = drawSwarm(named(name), `${seed}`);
@@ -32,7 +33,7 @@ describe('determinism', () => {
 it.each([
   ['the formulas of queueing theory', queueing, { seconds: 2 }],
   ['seven designs side by side', sideBySide, { seconds: 2 }],
-])('%s', (_, experiment, settings) => {
+])('%s', NIGHTLY, (_, experiment, settings) => {
   const { comparisons } = experiment.run({ seed: '2', settings, progress: () => undefined });
   expect(comparisons.filter(({ holds }) => !holds)).toEqual([]);
 });

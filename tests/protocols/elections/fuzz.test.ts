@@ -5,6 +5,7 @@ import { changRoberts } from '../../../protocols/chang-roberts/protocol.js';
 import { floodMax } from '../../../protocols/flood-max/protocol.js';
 import { lcr } from '../../../protocols/lcr/protocol.js';
 import { TOPOLOGIES } from '../../../protocols/parts/topology.js';
+import { NIGHTLY } from '../../optional.js';
 
 // Fuzzes each protocol with the faults that its model allows, and checks that the same fault plans find planted bugs.
 
@@ -86,12 +87,12 @@ function bullyConfig(seed: number, options: Partial<Bully['options']>, faults: F
 }
 
 describe('bully', () => {
-  it('has no violations under arbitrary crashes and restarts with bounded delays', () => {
+  it('has no violations under arbitrary crashes and restarts with bounded delays', NIGHTLY, () => {
     const { marks } = clean(150, (seed) => bullyConfig(seed, {}, crashes(seed)));
     expect(marks.get('became-coordinator')).toBeGreaterThan(300);
   });
 
-  it('has no violations with a quorum under partitions, message loss and unbounded delays', () => {
+  it('has no violations with a quorum under partitions, message loss and unbounded delays', NIGHTLY, () => {
     const faults = (seed: number): Fault[] => [
       ...crashes(seed),
       {

@@ -4,6 +4,7 @@ import { slowBackend } from '../../../scenarios/load-balancer/experiments/slow-b
 import { supermarketTime, twoChoices } from '../../../scenarios/load-balancer/experiments/two-choices.js';
 import { assertFailsWithoutGuarantee, inPart } from '../../laws/fails-without-guarantee.js';
 import { optionsOf, runVariant, variant, type Settings } from '../run-variant.js';
+import { NIGHTLY } from '../../optional.js';
 
 const run = (name: string, options: Settings = {}, settings: Settings = {}) =>
   runVariant(`load-balancer/${name}`, {
@@ -108,14 +109,14 @@ describe('experiments', () => {
     expect(supermarketTime(0.9, 1)).toBeCloseTo(10);
   });
 
-  it('two choices follow the formula, and beat one choice at every load', () => {
+  it('two choices follow the formula, and beat one choice at every load', NIGHTLY, () => {
     const { comparisons } = twoChoices.run(context(600));
     expect(comparisons.filter(({ holds }) => !holds)).toEqual([]);
     const times = comparisons.map(({ measured }) => measured);
     expect(times.slice(4).map((time, i) => time < 0.8 * times[i]!)).toEqual([true, true, true, true]);
   });
 
-  it('the adaptive policies have the shorter tail with a slow server', () => {
+  it('the adaptive policies have the shorter tail with a slow server', NIGHTLY, () => {
     const { comparisons, tables } = slowBackend.run(context(300));
     expect(tables[0]!.rows).toHaveLength(8);
     expect(comparisons.map(({ holds }) => holds)).toEqual([true, true, true, true, true]);

@@ -15,10 +15,11 @@ import {
 } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 import { notCheckedIn, refusalOf } from '../checks-of-scenario.js';
+import { NIGHTLY, sampled } from '../../optional.js';
 
 const STORMY = ['message-queue/stormy', 'message-queue/stormy-at-most-once'];
 
-describe('swarms find no violation', () => {
+describe('swarms find no violation', NIGHTLY, () => {
   it.each(STORMY)('%s', (name) => {
     for (let seed = 1; seed <= 10; seed++) {
       const { added } = drawSwarm(named(name), `${seed}`);
@@ -28,7 +29,7 @@ describe('swarms find no violation', () => {
   });
 });
 
-describe.each(STORMY)('%s fails if', (name) => {
+describe.each(sampled(STORMY, { every: 2, from: 1 }))('%s fails if', (name) => {
   const forgetsAtOnce = replacesHandlers({
     onRequest: { send: (node, { ref }: { readonly ref: never }) => node.reply(ref, null as never) },
   });

@@ -20,6 +20,7 @@ import type { Ballot } from '../../../protocols/parts/ballot.js';
 import { runScenario, simulationConfig, type Scenario } from '../../../harness/index.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
+import { byTier, NIGHTLY } from '../../optional.js';
 
 function named(name: string): Scenario {
   const found = scenarioNamed(name);
@@ -27,7 +28,7 @@ function named(name: string): Scenario {
   return found;
 }
 
-const SEEDS = ['1', '2', '3', '4', '5'];
+const SEEDS = byTier(['1'], ['1', '2', '3', '4', '5']);
 
 describe.each(Object.entries(multiPaxos.bugs))('%s', (bug, { property, scenario }) => {
   it(`violates ${property} in its scenario with every seed`, () => {
@@ -83,7 +84,7 @@ describe('under random faults', () => {
     ['multi-paxos/unsynced-disk', 10],
     ['multi-paxos/lagging-learner', 20],
     ['multi-paxos/flexible-quorums', 20],
-  ])('%s: swarm testing finds no violation', (name, seeds) => {
+  ])('%s: swarm testing finds no violation', NIGHTLY, (name, seeds) => {
     const scenario = { ...named(name), until: seconds(2) };
     const marks = new Map<string, number>();
     for (let seed = 1; seed <= seeds; seed++) {

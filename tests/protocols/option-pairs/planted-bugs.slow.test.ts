@@ -4,6 +4,7 @@ import { runScenario, type Scenario, type ScenarioRun } from '../../../harness/i
 import { disabledBug } from '../../../harness/check/disabled-bug.js';
 import { makeScenario } from '../../../harness/schema/scenario.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
+import { sampled } from '../../optional.js';
 import { isRefused, settingsOf, type Setting } from './combinations.js';
 import { SUBJECTS, type Options, type Subject } from './subjects.js';
 import { WITNESSES } from './witnesses.js';
@@ -47,7 +48,7 @@ function problemsOf(subject: Subject, bug: string): string[] {
   });
 }
 
-describe.each(SUBJECTS)('$name', (subject) => {
+describe.each(sampled(SUBJECTS, { every: 2, from: 1 }))('$name', (subject) => {
   it('has no planted bug that an option disables silently', { timeout: 300_000 }, () => {
     const bugs = Object.keys(protocolNamed(subject.name).bugs);
     expect(bugs.flatMap((bug) => problemsOf(subject, bug))).toEqual([]);

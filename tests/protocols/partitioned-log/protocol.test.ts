@@ -7,12 +7,13 @@ import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
 import { makeScenario } from '../../../harness/schema/scenario.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
+import { NIGHTLY } from '../../optional.js';
 
 // tests/scenarios/catalogue-bugs.test.ts runs each planted bug's scenario with and without the bug.
 
 const STORMY = ['partitioned-log/stormy', 'partitioned-log/stormy-small', 'partitioned-log/stormy-consumers'];
 
-describe('swarms find no violation', () => {
+describe('swarms find no violation', NIGHTLY, () => {
   it.each(STORMY)('%s', (name) => {
     const marks = new Map<string, number>();
     for (let seed = 1; seed <= 5; seed++) {
@@ -42,7 +43,7 @@ describe('determinism', () => {
   });
 });
 
-it('the experiment confirms the guarantees of each configuration', () => {
+it('the experiment confirms the guarantees of each configuration', NIGHTLY, () => {
   const { comparisons, runs } = acknowledgements.run({ seed: '2', settings: { runs: 1 }, progress: () => undefined });
   expect(comparisons.filter(({ holds }) => !holds)).toEqual([]);
   expect(runs).toBe(12);

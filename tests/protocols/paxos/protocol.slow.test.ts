@@ -7,6 +7,7 @@ import { paxos, type Paxos } from '../../../protocols/paxos/protocol.js';
 import { runScenario, simulationConfig, type Scenario } from '../../../harness/index.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
+import { NIGHTLY } from '../../optional.js';
 
 function named(name: string): Scenario {
   const found = scenarioNamed(name);
@@ -59,7 +60,7 @@ describe('progress', () => {
 });
 
 describe('under random faults', () => {
-  it.each(['paxos/stormy', 'paxos/lossy-disks'])('%s: swarm testing finds no violation', (name) => {
+  it.each(['paxos/stormy', 'paxos/lossy-disks'])('%s: swarm testing finds no violation', NIGHTLY, (name) => {
     const marks = new Map<string, number>();
     for (let seed = 1; seed <= 100; seed++) {
       const {

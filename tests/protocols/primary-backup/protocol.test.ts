@@ -19,6 +19,7 @@ import { switchOverGap } from '../../../scenarios/primary-backup/experiments/swi
 import { runScenario, simulationConfig } from '../../../harness/index.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
+import { NIGHTLY } from '../../optional.js';
 
 describe('configurations that guarantee linearizability', () => {
   it.each([
@@ -26,7 +27,7 @@ describe('configurations that guarantee linearizability', () => {
     ['primary-backup/semi-synchronous', 40],
     ['primary-backup/unsynced-disk', 10],
     ['primary-backup/split-brain-witness', 20],
-  ])('%s: swarms find no violation', (name, seeds) => {
+  ])('%s: swarms find no violation', NIGHTLY, (name, seeds) => {
     const scenario = { ...named(name), until: seconds(2) };
     const marks = new Map<string, number>();
     for (let seed = 1; seed <= seeds; seed++) {

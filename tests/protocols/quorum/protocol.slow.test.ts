@@ -6,6 +6,7 @@ import { runScenario, simulationConfig, withSettings, type Scenario } from '../.
 import { scenarioNamed } from '../../../scenarios/index.js';
 import { mixedWorkload } from '../../../scenarios/shared/key-value-workload.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
+import { NIGHTLY } from '../../optional.js';
 
 function named(name: string): Scenario {
   const found = scenarioNamed(name);
@@ -146,7 +147,7 @@ describe('under faults', () => {
     ['quorum/stormy', 6],
     ['quorum/always-writeable', 6],
     ['quorum/last-writer-wins', 6],
-  ])('%s: swarms find no violation', (name, seeds) => {
+  ])('%s: swarms find no violation', NIGHTLY, (name, seeds) => {
     const marks = new Map<string, number>();
     for (let seed = 101; seed <= 100 + seeds; seed++) {
       const outcome = fuzzSeed(named(name), `${seed}`, { settings: {}, both: seed === 101 });
@@ -185,7 +186,7 @@ describe('disks that lose unsynced writes', () => {
 });
 
 describe('bounds', () => {
-  it('state stays bounded over an hour of writes and deletes', () => {
+  it('state stays bounded over an hour of writes and deletes', NIGHTLY, () => {
     const { clients } = named('quorum/stormy');
     const simulation = new Simulation({
       ...simulationConfig(named('quorum/stormy'), { seed: '1' }),

@@ -5,6 +5,7 @@ import { runScenario, simulationConfig, type Scenario } from '../../../harness/i
 import { scenarioNamed } from '../../../scenarios/index.js';
 import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
 import { fuzzKeptSeed } from '../../analysis/search/kept-seed.js';
+import { NIGHTLY } from '../../optional.js';
 
 const named = (name: string): Scenario => scenarioNamed(name) as Scenario;
 
@@ -89,7 +90,7 @@ describe('membership changes in a simulation', () => {
     expect(result.events).toBeLessThan(100_000);
   });
 
-  it('the storm reaches every stage of a change without a violation', () => {
+  it('the storm reaches every stage of a change without a violation', NIGHTLY, () => {
     const scenario = named('raft/stormy-membership');
     const reached = new Map<string, number>();
     for (let seed = 1; seed <= 8; seed += 1) {

@@ -5,6 +5,7 @@ import { sideBySide } from '../../../scenarios/sagas/experiments/side-by-side.js
 import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
+import { NIGHTLY } from '../../optional.js';
 
 /** `SOAK=100` runs 100 times as many seeds. */
 const SEEDS = 3 * Number(process.env['SOAK'] ?? 1);
@@ -45,7 +46,7 @@ describe('determinism', () => {
   });
 });
 
-it('the experiment compares sagas with two-phase commit', () => {
+it('the experiment compares sagas with two-phase commit', NIGHTLY, () => {
   const { comparisons } = sideBySide.run({ seed: '2', settings: { seconds: 4 }, progress: () => undefined });
   expect(comparisons.filter(({ holds }) => !holds)).toEqual([]);
 });

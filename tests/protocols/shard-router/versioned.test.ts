@@ -12,6 +12,7 @@ import {
 import { named } from '../../scenarios/catalogue-runs.js';
 import { callsByShard, outcomes, scripted } from './scripted.js';
 import { fuzzKeptSeed } from '../../analysis/search/kept-seed.js';
+import { NIGHTLY } from '../../optional.js';
 
 const versioned = { versioned: true, spare: 1 };
 const append = (value: number, key = 'y') => ({ request: 'append', args: { key, value } });
@@ -143,7 +144,7 @@ describe('the storms', () => {
     expect(assertFailsWithoutGuarantee('shard-router/stormy', forgets, seeds)).toBe('linearizable');
   });
 
-  it('see a partial commit if the commit record omits the other keys', () => {
+  it('see a partial commit if the commit record omits the other keys', NIGHTLY, () => {
     const omits = altersWrites((to) => (to.lock?.committed ? { ...to, lock: { ...to.lock, committed: [] } } : to));
     expect(assertFailsWithoutGuarantee('shard-router/stormy-transactions', omits, seeds)).toBe('strict-serializable');
   });

@@ -9,6 +9,7 @@ import { runScenario, withSettings } from '../../../harness/index.js';
 import { assertFailsWithoutGuarantee, dropsMessages, replacesHandlers } from '../../laws/fails-without-guarantee.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 import { ScriptedCluster, ScriptedNode } from '../scripted-cluster.js';
+import { NIGHTLY } from '../../optional.js';
 
 const MEMBERS = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'];
 const update = (member: string, status: Belief['status'], incarnation: number): Update => ({
@@ -184,7 +185,7 @@ describe('swim/stormy fails', () => {
 it.each([
   [detectionTime, { nodesMax: 30, crashes: 40, removals: 1 }, 9],
   [slowNodes, { seconds: 10 }, 6],
-])('$name matches its expected values', (experiment, settings, count) => {
+])('$name matches its expected values', NIGHTLY, (experiment, settings, count) => {
   const { comparisons } = experiment.run({ seed: '1', settings, progress: () => undefined });
   expect(comparisons).toHaveLength(count);
   expect(comparisons.filter(({ holds }) => !holds)).toEqual([]);

@@ -5,12 +5,13 @@ import { runScenario, simulationConfig, withSettings } from '../../../harness/in
 import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
+import { NIGHTLY, sampled } from '../../optional.js';
 
 const SEEDS = ['1', '2', '3', '4', '5'];
 
 const STORMY = ['transactions/stormy', 'transactions/stormy-snapshot', 'transactions/stormy-optimistic'];
 
-describe('swarms find no violation', () => {
+describe('swarms find no violation', NIGHTLY, () => {
   it.each(STORMY)('%s', (name) => {
     for (let seed = 1; seed <= 12; seed++) {
       const { added } = drawSwarm(named(name), `${seed}`);
@@ -21,15 +22,20 @@ describe('swarms find no violation', () => {
 });
 
 describe('a stronger level prevents the anomaly of a weaker level', () => {
-  it.each([
-    ['transactions/dirty-read', { 'options.level': 'read-committed' }],
-    ['transactions/fuzzy-read', { 'options.level': 'serializable' }],
-    ['transactions/lost-update', { 'options.level': 'serializable' }],
-    ['transactions/lost-update', { 'options.concurrency': 'snapshot' }],
-    ['transactions/phantom', { 'options.level': 'serializable' }],
-    ['transactions/write-skew', { 'options.concurrency': 'optimistic' }],
-    ['transactions/write-skew', { 'options.concurrency': 'locking' }],
-  ] as const)('%s with %o', (name, settings) => {
+  it.each(
+    sampled(
+      [
+        ['transactions/dirty-read', { 'options.level': 'read-committed' }],
+        ['transactions/fuzzy-read', { 'options.level': 'serializable' }],
+        ['transactions/lost-update', { 'options.level': 'serializable' }],
+        ['transactions/lost-update', { 'options.concurrency': 'snapshot' }],
+        ['transactions/phantom', { 'options.level': 'serializable' }],
+        ['transactions/write-skew', { 'options.concurrency': 'optimistic' }],
+        ['transactions/write-skew', { 'options.concurrency': 'locking' }],
+      ] as const,
+      { every: 3 },
+    ),
+  )('%s with %o', (name, settings) => {
     for (const seed of SEEDS) {
       const { verdict, violations } = runScenario(withSettings(named(name), settings), { seed });
       expect(verdict, `seed ${seed}: ${JSON.stringify(violations)}`).toBe('ok');
@@ -45,11 +51,16 @@ describe('the bank total is constant unless lost updates or read skew are possib
       return violations.map(({ property }) => property);
     });
 
-  it.each([
-    [{ 'options.concurrency': 'snapshot' }, ['forgets-first-committer', 'snapshot-per-statement']],
-    [{ 'options.concurrency': 'optimistic' }, ['validates-without-read-set', 'starts-at-last-read']],
-    [{ 'options.concurrency': 'locking' }, ['releases-read-locks-early', 'releases-write-locks-early']],
-  ])('%o', (settings, bugs) => {
+  it.each(
+    sampled(
+      [
+        [{ 'options.concurrency': 'snapshot' }, ['forgets-first-committer', 'snapshot-per-statement']],
+        [{ 'options.concurrency': 'optimistic' }, ['validates-without-read-set', 'starts-at-last-read']],
+        [{ 'options.concurrency': 'locking' }, ['releases-read-locks-early', 'releases-write-locks-early']],
+      ],
+      { every: 3 },
+    ),
+  )('%o', (settings, bugs) => {
     expect(sums(settings)).toEqual([]);
     for (const bug of bugs) expect(sums(settings, bug), bug).toEqual(SEEDS.map(() => 'conservation'));
   });

@@ -9,6 +9,7 @@ import { runScenario, simulationConfig, type Scenario } from '../../../harness/i
 import { scenarioNamed } from '../../../scenarios/index.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 import { fuzzKeptSeed } from '../../analysis/search/kept-seed.js';
+import { byTier, NIGHTLY } from '../../optional.js';
 
 function named(name: string): Scenario {
   const found = scenarioNamed(`viewstamped-replication/${name}`);
@@ -16,7 +17,7 @@ function named(name: string): Scenario {
   return found;
 }
 
-const SEEDS = ['1', '2', '3', '4', '5'];
+const SEEDS = byTier(['1'], ['1', '2', '3', '4', '5']);
 
 describe.each(Object.entries(viewstampedReplication.bugs))('%s', (bug, { property, scenario }) => {
   const name = scenario.replace('viewstamped-replication/', '');
@@ -99,7 +100,7 @@ describe('under random faults', () => {
     ['changing-groups', 15, ['entered-epoch', 'up-to-date', 'shut-down', 'installed-checkpoint']],
     ['partitions', 15, ['heard-of-later-view', 'caught-up']],
     ['fast-reads', 15, ['fast-read', 'waits-for-lease']],
-  ])('%s: swarm testing finds no violation', (name, seeds, reached) => {
+  ])('%s: swarm testing finds no violation', NIGHTLY, (name, seeds, reached) => {
     const scenario = { ...named(name), until: seconds(2) };
     const marks = new Map<string, number>();
     for (let seed = 1; seed <= seeds; seed++) {

@@ -5,6 +5,7 @@ import type { Zab } from '../../../protocols/zab/protocol.js';
 import { runScenario, simulationConfig, withSettings, type Scenario } from '../../../harness/index.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
+import { NIGHTLY } from '../../optional.js';
 
 // tests/scenarios/catalogue-bugs.test.ts runs each planted bug's scenario with and without the bug.
 
@@ -64,7 +65,7 @@ describe('under random faults', () => {
     ['zab/late-followers', 10, ['sent-diff', 'sent-snap']],
     ['zab/stormy-sync', 10, []],
     ['zab/damaged-disk', 10, []],
-  ])('%s: swarm testing finds no violation', (name, seeds, special) => {
+  ])('%s: swarm testing finds no violation', NIGHTLY, (name, seeds, special) => {
     const scenario = { ...named(name), until: seconds(2.5) };
     const marks = new Map<string, number>();
     for (let seed = 1; seed <= seeds; seed++) {
@@ -119,6 +120,7 @@ it.each([
   [false, ['n3'], ['strict/chatter']],
 ])(
   'with yieldsToHigherEpoch: %s, a node that alone accepted a higher epoch leaves these stalls: %j',
+  NIGHTLY,
   (yields, stalled, violated) => {
     const written = named('zab/refused-epoch');
     const [hold, ...crashes] = written.faults.slice(0, -1);

@@ -7,6 +7,7 @@ import { storedValue } from '../../../analysis/report/model/stores/store-score.j
 import { SOAK } from '../../checkers/soak.js';
 import { runModelOf } from '../../analysis/report/run-model-of.js';
 import { named } from '../../scenarios/catalogue-runs.js';
+import { sampled } from '../../optional.js';
 import { playWith, singleFaults } from './single-faults.js';
 
 const STORES = ['cap/raft', 'cap/intro'];
@@ -93,7 +94,7 @@ it.each([
   ({ store, copiesMin, stride }) => {
     const scenario = withSettings(named(store), { until: '1900ms' });
     const faults = singleFaults(scenario, ms(1_700)).filter((_, i) => i % Math.ceil(stride / SOAK) === 0);
-    for (const fault of faults)
+    for (const fault of sampled(faults, { every: 5 }))
       expect.soft(mistakesIn(playWith(scenario, fault).model, copiesMin), JSON.stringify(fault)).toEqual([]);
   },
   300_000 * SOAK,

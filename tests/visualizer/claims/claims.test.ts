@@ -8,6 +8,7 @@ import { named } from '../../scenarios/catalogue-runs.js';
 import { falseSentences } from '../endings/false-sentences.js';
 import { MEANINGS } from '../endings/meanings.js';
 import type { PlayedRun } from '../endings/played-run.js';
+import { sampled } from '../../optional.js';
 import { CLAIMS } from './claims.js';
 import { falseClaims } from './false-claims.js';
 import { playWith, singleFaults } from './single-faults.js';
@@ -25,7 +26,9 @@ const INTRODUCTIONS = [
 
 function* withEachFault({ protocol, storyMs, untilMs }: (typeof INTRODUCTIONS)[number]): Generator<PlayedRun> {
   const scenario = withSettings(named(`${protocol}/intro`), { until: `${untilMs}ms` });
-  for (const fault of singleFaults(scenario, ms(storyMs))) yield playWith(scenario, fault);
+  const faults = singleFaults(scenario, ms(storyMs));
+  const every = Math.ceil(faults.length / 24);
+  for (const fault of sampled(faults, { every })) yield playWith(scenario, fault);
 }
 
 describe.each(INTRODUCTIONS)('$protocol/intro under every single crash and lost message', (introduction) => {

@@ -3,6 +3,7 @@ import { captionAt } from '../../../analysis/report/model/captions/captions.js';
 import { withLeaderFailure } from '../../../visualizer/playback/with-leader-failure.js';
 import { buildRunModel } from '../../../analysis/report/model/run-model.js';
 import { engine, Lecture } from '../what-ifs/lecture.js';
+import { byTier } from '../../optional.js';
 import { pictureOf, type Picture } from './picture.js';
 
 /** For each introduction, its sizes and its other options. Each size is tried with each option, and with none. */
@@ -64,7 +65,7 @@ it.each(INTRODUCTIONS)(
   'each number in a caption of $protocol is in the picture of its stop',
   ({ protocol, sizes, options }) => {
     for (const size of sizes) {
-      for (const option of [undefined, ...options]) {
+      for (const option of byTier([undefined], [undefined, ...options])) {
         const [name, value] = option?.split('=') ?? [];
         const settings = { ...(size && { nodes: `${size}` }), ...(option && { [`options.${name}`]: value! }) };
         const stories = storiesOf(Lecture.open(`#scenario=${protocol}/intro`).restart(settings));

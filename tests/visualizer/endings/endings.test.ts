@@ -6,6 +6,7 @@ import { narrations } from '../../../protocols/narrations.js';
 import { factTables, nodeFacts, shownRole } from '../../../analysis/report/model/node-summary.js';
 import { SOAK } from '../../checkers/soak.js';
 import { named } from '../../scenarios/catalogue-runs.js';
+import { sampled } from '../../optional.js';
 import { falseSentences } from './false-sentences.js';
 import { MEANINGS } from './meanings.js';
 import { menusOf, play, type PlayedRun } from './played-run.js';
@@ -48,18 +49,23 @@ async function* randomRuns(scenario: Scenario): AsyncGenerator<PlayedRun> {
 
 const falseIn = (played: PlayedRun): string[] => falseSentences(played, MEANINGS[played.run.scenario.protocol.name]!);
 
-describe.each([
-  ['raft/intro', '1s'],
-  ['zab/intro', '1200ms'],
-  ['paxos/intro', '400ms'],
-  ['bully/intro', '800ms'],
-  ['quorum/intro', '400ms'],
-  ['two-generals/intro', '200ms'],
-  ['two-phase-commit/intro', '500ms'],
-  ['broadcast/total-order', '200ms'],
-  ['byzantine-generals/loyal', '250ms'],
-  ['pbft/intro', '160ms'],
-])('after random actions from the menus of %s', (name, until) => {
+describe.each(
+  sampled(
+    [
+      ['raft/intro', '1s'],
+      ['zab/intro', '1200ms'],
+      ['paxos/intro', '400ms'],
+      ['bully/intro', '800ms'],
+      ['quorum/intro', '400ms'],
+      ['two-generals/intro', '200ms'],
+      ['two-phase-commit/intro', '500ms'],
+      ['broadcast/total-order', '200ms'],
+      ['byzantine-generals/loyal', '250ms'],
+      ['pbft/intro', '160ms'],
+    ],
+    { every: 4, from: 2 },
+  ),
+)('after random actions from the menus of %s', (name, until) => {
   const scenario = withSettings(named(name), { until });
 
   it('the ending is true, and the disks are shown as they are', async () => {

@@ -7,10 +7,11 @@ import { invariant, ms, Simulation } from '../../../../engine/index.js';
 import { defineScenario } from '../../../../harness/index.js';
 import { confirm, startingRepro } from '../../../../analysis/search/explore/confirm/confirm.js';
 import { buildModel } from '../../../../analysis/search/explore/model/build-model.js';
+import { byTier } from '../../../optional.js';
 import { descriptions, focusedDescriptions, protocolOf } from './random-protocol.js';
 import { searchToEnd } from './search-to-end.js';
 
-const PROTOCOLS = 40 * Number(process.env['SOAK'] ?? 1);
+const PROTOCOLS = byTier(5, 40) * Number(process.env['SOAK'] ?? 1);
 const SEEDS = 40;
 const STATES_MAX = 2_500;
 const REDUCTIONS = [false, true].flatMap((symmetry) =>

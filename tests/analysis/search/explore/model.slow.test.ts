@@ -24,6 +24,7 @@ import {
 } from '../../../../harness/index.js';
 import type { Bounds } from '../../../../analysis/search/explore/model/limits/bounds.js';
 import { buildModel, type BuildModelOptions } from '../../../../analysis/search/explore/model/build-model.js';
+import { sampled } from '../../../optional.js';
 import { searchToEnd } from './search-to-end.js';
 
 function scenarioOf(protocol: AnyProtocol, input: Partial<ScenarioInput> = {}): Scenario {
@@ -266,15 +267,20 @@ describe('agreement with the engine', () => {
   const crash = { faults: [{ do: 'crash', target: { random: 1 }, at: '4ms', for: '5ms' }] } as const;
   const network = { latency: { uniform: ['1ms', '5ms'] }, notice: 0 } as const;
 
-  it.each([
-    ['paxos', paxos, proposal, { faults: 0 }],
-    [
-      'two-phase commit with a crash',
-      twoPhaseCommit,
-      { ...transaction, ...crash },
-      { faults: 1, faultKinds: ['crash'] },
-    ],
-  ] as const)('contains every state that runs of %s reach', (_, protocol: AnyProtocol, input, bounds) => {
+  it.each(
+    sampled(
+      [
+        ['paxos', paxos, proposal, { faults: 0 }],
+        [
+          'two-phase commit with a crash',
+          twoPhaseCommit,
+          { ...transaction, ...crash },
+          { faults: 1, faultKinds: ['crash'] },
+        ],
+      ] as const,
+      { every: 2, from: 1 },
+    ),
+  )('contains every state that runs of %s reach', (_, protocol: AnyProtocol, input, bounds) => {
     let seen = new Set<string>();
     let textOf = canonical;
     const recorder: Invariant<object> = invariant({

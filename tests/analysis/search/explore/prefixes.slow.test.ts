@@ -7,6 +7,7 @@ import { defineProtocol, invariant } from '../../../../engine/index.js';
 import { defineScenario, openRun, runScenario, type Scenario } from '../../../../harness/index.js';
 import { confirm, startingRepro } from '../../../../analysis/search/explore/confirm/confirm.js';
 import { buildModel } from '../../../../analysis/search/explore/model/build-model.js';
+import { sampled } from '../../../optional.js';
 import { searchToEnd } from './search-to-end.js';
 
 const SEEDS = 4 * Number(process.env['SOAK'] ?? 1);
@@ -150,7 +151,7 @@ const cases = ['datagram', 'connection'].flatMap((transport) =>
   Object.keys(CASES).map((name) => ({ name, transport })),
 );
 
-it.each(cases)('$name, over a $transport', ({ name, transport }) => {
+it.each(sampled(cases, { every: 4, from: 1 }))('$name, over a $transport', ({ name, transport }) => {
   const { interventions, ...fields } = CASES[name]!;
   const definition = {
     protocol: storeWith(transport),

@@ -13,6 +13,7 @@ import { fuzzSeed } from '../../../../analysis/search/index.js';
 import { isWipe } from '../../../../engine/faults/fault.js';
 import { maintenanceOf } from '../../../../analysis/search/strategies/storage/maintenance.js';
 import { scenarioOf as ofPrograms } from '../../../programs/programs.js';
+import { byTier, NIGHTLY, sampled } from '../../../optional.js';
 import { journalScenario } from './journal.js';
 
 const FAMILIES = ['crash', 'pause', 'partition', 'link', 'clock'];
@@ -37,13 +38,18 @@ function firstFailure(scenario, bug) {
 const reachOf = (outcomes) => outcomes.reduce((sum, { reach }) => addedReach(sum, reach), undefined);
 const assumedBy = (outcomes) => untriedAssumptions(reachOf(outcomes)).map(({ fault }) => fault);
 
-describe.each([
-  { bug: 'keeps-torn-record', fault: 'tornWrites', swarm: {}, property: 'linearizable' },
-  { bug: 'gives-up-on-damage', fault: 'tornWrites', swarm: {}, property: 'progress' },
-  { bug: 'cuts-log-early', fault: 'reorderedWrites', swarm: {}, property: 'linearizable' },
-  { bug: 'retries-failed-sync', fault: 'failedSyncs', swarm: {}, property: 'linearizable' },
-  { bug: 'gives-up-on-slow-disk', fault: 'slowSyncs', swarm: { families: ['pause'] }, property: 'progress' },
-])('the bug $bug', ({ bug, fault, swarm, property }) => {
+describe.each(
+  sampled(
+    [
+      { bug: 'keeps-torn-record', fault: 'tornWrites', swarm: {}, property: 'linearizable' },
+      { bug: 'gives-up-on-damage', fault: 'tornWrites', swarm: {}, property: 'progress' },
+      { bug: 'cuts-log-early', fault: 'reorderedWrites', swarm: {}, property: 'linearizable' },
+      { bug: 'retries-failed-sync', fault: 'failedSyncs', swarm: {}, property: 'linearizable' },
+      { bug: 'gives-up-on-slow-disk', fault: 'slowSyncs', swarm: { families: ['pause'] }, property: 'progress' },
+    ],
+    { every: 5 },
+  ),
+)('the bug $bug', ({ bug, fault, swarm, property }) => {
   it('is a warning if nobody has claimed its fault, with a repro that fails until the bug is gone', () => {
     const scenario = journalScenario(swarm);
     const { verdict, warnings } = firstReport(scenario, bug);
@@ -73,7 +79,7 @@ describe.each([
   });
 });
 
-it('a failure in a trial that does not need its fault is no warning', () => {
+it('a failure in a trial that does not need its fault is no warning', NIGHTLY, () => {
   const outcomes = [...outcomesOf(journalScenario(), 'replies-early', 150)];
   const inTrials = outcomes.filter(({ repro }) => repro?.disk.torn === 0 || repro?.disk.reorder === 0);
   expect(inTrials.length).toBeGreaterThan(10);
@@ -81,7 +87,7 @@ it('a failure in a trial that does not need its fault is no warning', () => {
   expect(outcomes.filter(({ warnings }) => warnings !== undefined).length).toBeLessThanOrEqual(1);
 });
 
-it.each([{}, { families: FAMILIES }, { families: ['crash'] }])(
+it.each(sampled([{}, { families: FAMILIES }, { families: ['crash'] }], { every: 3, from: 2 }))(
   'a lost write needs no claim in the swarm %j',
   (swarm) => {
     expect(firstFailure(journalScenario(swarm), 'replies-early')).toBe('linearizable');
@@ -114,7 +120,7 @@ it('an upgrade finds a record of the old format, also on a single node', () => {
 
 it('the correct journal passes with every claim, and assumes only that no disk is wiped', () => {
   const scenario = journalScenario({ tolerates: ALL_CLAIMS, upgrade: { options: { format: 2 }, rollback: 'always' } });
-  const outcomes = [...outcomesOf(scenario, undefined, 200)];
+  const outcomes = [...outcomesOf(scenario, undefined, byTier(60, 200))];
   expect(outcomes.filter(({ verdict, warnings }) => verdict !== 'ok' || warnings)).toEqual([]);
   expect(assumedBy(outcomes)).toEqual(['wipedDisks']);
   expect(firstReport(journalScenario({ wipes: true }))).toMatchObject({ property: 'linearizable' });

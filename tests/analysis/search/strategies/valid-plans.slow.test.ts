@@ -7,6 +7,7 @@ import { inMacrotask } from '../../../../programs/index.js';
 import { fuzzSeed } from '../../../../analysis/search/index.js';
 import { STRATEGIES } from '../../../../analysis/search/strategies/portfolio.js';
 import { scenarioOf } from '../../../programs/programs.js';
+import { byTier } from '../../../optional.js';
 
 const SOAK = Number(process.env['SOAK'] ?? 1);
 
@@ -97,7 +98,7 @@ const names = STRATEGIES.map(({ name }) => name).filter((name) => name !== 'self
 
 it.each(names)('%s gives valid plans for every scenario of handlers', async (strategy) => {
   const property = fc.property(setups, (setup) => expectValidPlans(withHandlers(setup, strategy), setup.firstSeed));
-  await fc.assert(property, { seed: 1, numRuns: 15 * SOAK, endOnFailure: true });
+  await fc.assert(property, { seed: 1, numRuns: byTier(3, 15) * SOAK, endOnFailure: true });
 });
 
 it.each(names.filter((name) => name !== 'twins'))(

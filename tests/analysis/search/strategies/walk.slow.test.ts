@@ -8,6 +8,7 @@ import { fuzzSeed } from '../../../../analysis/search/index.js';
 import { strategyOf } from '../../../../analysis/search/strategies/portfolio.js';
 import { mostlyReads, withoutRareRequests } from '../../../../analysis/search/strategies/recipes/request-weights.js';
 import { scenarioOf } from '../../../programs/programs.js';
+import { sampled } from '../../../optional.js';
 
 const seeds = (count: number): string[] => Array.from({ length: count }, (_, i) => `${i + 1}`);
 
@@ -140,13 +141,16 @@ describe('the walk', () => {
     expect(fuzzSeed(detector({ strategies: 'walk' }), '3', { settings: {} })).toEqual(last);
   });
 
-  it.each([100, 700])('fits its partitions to a timeout of %i ms that no timer shows', (silenceMs) => {
-    const plans = plansOf(detector({ strategies: 'walk', families: ['partition'] }, silenceMs), 80);
-    const lengths = plans.map(({ faults }) => faults[0].for).sort((a, b) => a - b);
-    const median = lengths[lengths.length / 2];
-    expect(median).toBeGreaterThan(0.75 * ms(silenceMs));
-    expect(median).toBeLessThan(3 * ms(silenceMs));
-  });
+  it.each(sampled([100, 700], { every: 2 }))(
+    'fits its partitions to a timeout of %i ms that no timer shows',
+    (silenceMs) => {
+      const plans = plansOf(detector({ strategies: 'walk', families: ['partition'] }, silenceMs), 80);
+      const lengths = plans.map(({ faults }) => faults[0].for).sort((a, b) => a - b);
+      const median = lengths[lengths.length / 2];
+      expect(median).toBeGreaterThan(0.75 * ms(silenceMs));
+      expect(median).toBeLessThan(3 * ms(silenceMs));
+    },
+  );
 
   it.each(['crash', 'partition', 'link'])('keeps to a fault model with only the family %s', (family) => {
     const model = { families: [family], duplicates: false, disk: false };
@@ -196,9 +200,12 @@ describe('the fault model', () => {
     expect(missing({ ...CONDITIONS, ...FAULTS }, plansOf(detector({}), 100))).toEqual([]);
   });
 
-  it.each(['walk', 'pressure', 'chaos', 'overtake', 'sweep', 'outlast'])('gives %s every condition', (strategies) => {
-    expect(missing(CONDITIONS, plansOf(detector({ strategies }), 40))).toEqual([]);
-  });
+  it.each(sampled(['walk', 'pressure', 'chaos', 'overtake', 'sweep', 'outlast'], { every: 3 }))(
+    'gives %s every condition',
+    (strategies) => {
+      expect(missing(CONDITIONS, plansOf(detector({ strategies }), 40))).toEqual([]);
+    },
+  );
 
   it('gives phases a clock that restarts at zero', () => {
     expect(missing(CONDITIONS, plansOf(detector({ strategies: 'phases' }), 4))).not.toContain(

@@ -40,20 +40,24 @@ it("run gives the original's digest with an unedited fork", async () => {
   expect(await json('run', 'paxos/given-state', ...SAME)).toMatchObject({ digest, protocol: 'same' });
 });
 
-it('the repro of a campaign, and its test, find the fork from another folder', { timeout: 300_000 }, async () => {
-  const fuzzed = await place.run(['fuzz', 'paxos/stormy', '--runs', '50', ...CARELESS]);
-  expect(fuzzed.status, fuzzed.stdout + fuzzed.stderr).toBe(1);
-  const [, repro] = /splitbrain (?:replay|open) (\S+\.json)/.exec(fuzzed.stdout)!;
-  const elsewhere = new Workplace(place.folder);
-  const replayed = await elsewhere.run(['replay', `../${repro}`]);
-  expect(replayed.status, replayed.stderr).toBe(1);
-  expect((await elsewhere.run(['export', `../${repro}`, '--to', 'test', '--out', 'a.test.ts'])).status).toBe(0);
-  const test = readFileSync(elsewhere.path('a.test.ts'), 'utf8');
-  expect(test).toContain(`import { carelessFork as protocol } from '../careless/protocol.js';`);
-  expect(test).toContain('await expectFixed(withSettings(scenario, { protocol }), {');
-  expect(test).not.toContain('settings:');
-  await elsewhere.remove();
-});
+it(
+  'the repro of a campaign, and its test, find the fork from another folder',
+  { ...NIGHTLY, timeout: 300_000 },
+  async () => {
+    const fuzzed = await place.run(['fuzz', 'paxos/stormy', '--runs', '50', ...CARELESS]);
+    expect(fuzzed.status, fuzzed.stdout + fuzzed.stderr).toBe(1);
+    const [, repro] = /splitbrain (?:replay|open) (\S+\.json)/.exec(fuzzed.stdout)!;
+    const elsewhere = new Workplace(place.folder);
+    const replayed = await elsewhere.run(['replay', `../${repro}`]);
+    expect(replayed.status, replayed.stderr).toBe(1);
+    expect((await elsewhere.run(['export', `../${repro}`, '--to', 'test', '--out', 'a.test.ts'])).status).toBe(0);
+    const test = readFileSync(elsewhere.path('a.test.ts'), 'utf8');
+    expect(test).toContain(`import { carelessFork as protocol } from '../careless/protocol.js';`);
+    expect(test).toContain('await expectFixed(withSettings(scenario, { protocol }), {');
+    expect(test).not.toContain('settings:');
+    await elsewhere.remove();
+  },
+);
 
 it('explore finds the mistake in an edited fork', { ...NIGHTLY, timeout: 300_000 }, async () => {
   const { status, stdout } = await place.run(['explore', 'paxos/intro', '--time', '1h', ...CARELESS]);
@@ -77,7 +81,7 @@ it('fuzz notices state that a fork keeps in its module', { timeout: 300_000 }, a
   expect(stdout).toMatch(/starts.*shared\/protocol\.ts/s);
 });
 
-it('cap measures a fork in the place of its original', { timeout: 300_000 }, async () => {
+it('cap measures a fork in the place of its original', { ...NIGHTLY, timeout: 300_000 }, async () => {
   await place.run(['new', 'my-abd', '--from', 'abd']);
   edit('my-abd/protocol.ts', /onStart\(.*\{$/m, '$& node.halt("broken");');
   const { stdout } = await place.run(['cap', 'abd', '--brief', '--set', 'protocol=./my-abd/protocol.ts']);
@@ -89,21 +93,26 @@ it('cap measures a fork in the place of its original', { timeout: 300_000 }, asy
   expect(await place.refusal(['cap', ...SAME])).toContain('needs the name of the protocol');
 });
 
-it('a study finds a fork beside its file, and repeats its runs after an edit', { timeout: 300_000 }, async () => {
-  const study = 'name: forks\nscenarios: [paxos/intro]\nset: { protocol: [paxos, ../edited/protocol.ts] }\nseeds: 2\n';
-  place.write('studies/forks.yaml', study);
-  const digests = async (): Promise<string[]> => {
-    const { stderr } = await place.run(['study', 'studies/forks.yaml', '--out', 'results']);
-    const file = readdirSync(place.path('results')).find((name) => name.endsWith('.jsonl'));
-    expect(file, stderr).toBeDefined();
-    const lines = readFileSync(place.path(`results/${file}`), 'utf8').matchAll(/"digest":"(\w+)"/g);
-    return Array.from(lines, ([, digest]) => digest!);
-  };
-  const originals = new Set(await digests());
-  expect(originals.size).toBe(2);
-  edit('edited/protocol.ts', /onStart\(.*\{$/m, "$& node.mark('started');");
-  expect(new Set(await digests()).difference(originals).size).toBe(2);
-});
+it(
+  'a study finds a fork beside its file, and repeats its runs after an edit',
+  { ...NIGHTLY, timeout: 300_000 },
+  async () => {
+    const study =
+      'name: forks\nscenarios: [paxos/intro]\nset: { protocol: [paxos, ../edited/protocol.ts] }\nseeds: 2\n';
+    place.write('studies/forks.yaml', study);
+    const digests = async (): Promise<string[]> => {
+      const { stderr } = await place.run(['study', 'studies/forks.yaml', '--out', 'results']);
+      const file = readdirSync(place.path('results')).find((name) => name.endsWith('.jsonl'));
+      expect(file, stderr).toBeDefined();
+      const lines = readFileSync(place.path(`results/${file}`), 'utf8').matchAll(/"digest":"(\w+)"/g);
+      return Array.from(lines, ([, digest]) => digest!);
+    };
+    const originals = new Set(await digests());
+    expect(originals.size).toBe(2);
+    edit('edited/protocol.ts', /onStart\(.*\{$/m, "$& node.mark('started');");
+    expect(new Set(await digests()).difference(originals).size).toBe(2);
+  },
+);
 
 it('a campaign is not resumed after an edit of the fork, and remote workers check its files', () => {
   const set = { protocol: place.path(place.write('one.ts', 'export const a = 1;')) };

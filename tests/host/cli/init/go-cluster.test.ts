@@ -43,7 +43,7 @@ describe.skipIf(lacksGo)('a cluster in Go', { timeout: BUILD_MS }, () => {
     expect(await output('fuzz', file, '--runs', '8')).toMatch(/^✓ [^]*to do/);
   });
 
-  it('shows its bug, after a build that failed at first', async () => {
+  it('shows its bug, after a build that failed at first', NIGHTLY, async () => {
     const folder = folderWith({ ...REPOSITORY, 'server/typo.go': 'package main\nvar _ = missing' });
     expect(await output('init', folder, ...nodeFlags('-sticky'))).toMatch(/^✗[^]*undefined: missing/);
     writeFileSync(`${folder}/server/typo.go`, 'package main');
@@ -52,7 +52,7 @@ describe.skipIf(lacksGo)('a cluster in Go', { timeout: BUILD_MS }, () => {
     expect(report).toMatch(/^✗[^]*no agreed leader/);
   });
 
-  it("runs the starter client with the guide's functions, and leaves go.mod alone", async () => {
+  it("runs the starter client with the guide's functions, and leaves go.mod alone", NIGHTLY, async () => {
     const folder = folderWith(REPOSITORY);
     const file = `${folder}/splitbrain/scenario.yaml`;
     await output('init', folder, ...nodeFlags(''));

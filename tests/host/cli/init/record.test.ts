@@ -3,6 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest';
 import { initShape } from '../../../../analysis/report/json/init-report.js';
 import { ended, Workplace } from '../workplace.js';
+import { NIGHTLY } from '../../../optional.js';
 
 /** Sells tickets for published events. It keeps its data in a file, and compresses its replies. */
 const APPLICATION = `const fs = require('fs'), zlib = require('zlib');
@@ -138,11 +139,14 @@ it('sends the requests of a suite in their own states, and keeps those private',
   );
 });
 
-it('keeps the recording after a failed start, and finds a race with a repro that has none of its values', async () => {
-  const { place, env } = application();
-  place.write(
-    'app.js',
-    `const fs = require('fs'), file = process.env.DATA + '/followers.json';
+it(
+  'keeps the recording after a failed start, and finds a race with a repro that has none of its values',
+  NIGHTLY,
+  async () => {
+    const { place, env } = application();
+    place.write(
+      'app.js',
+      `const fs = require('fs'), file = process.env.DATA + '/followers.json';
     exports.server = require('http').createServer(async (request, response) => {
       const [, , name, verb] = request.url.split('/');
       const followers = JSON.parse(await fs.promises.readFile(file));
@@ -150,27 +154,28 @@ it('keeps the recording after a failed start, and finds a race with a repro that
       fs.writeFileSync(file, JSON.stringify({ ...followers, [name]: followers[name] + 1 }));
       response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify({ name }));
     });`,
-  );
-  place.write(
-    'use.test.js',
-    `const fs = require('fs');
+    );
+    place.write(
+      'use.test.js',
+      `const fs = require('fs');
     process.env.DATA = fs.mkdtempSync(require('os').tmpdir() + '/tmp-');
     fs.writeFileSync(process.env.DATA + '/followers.json', '{"hushed":0}');
     require('./call.js')('POST /users/hushed/follow').then(() => fs.rmSync(process.env.DATA, { recursive: true }));`,
-  );
-  place.write('server.js', 'throw new Error("not yet");');
-  const first = place.spawn(['init', '--record', 'node use.test.js'], { env });
-  expect([first.status, first.stdout]).toEqual([1, expect.stringContaining('run splitbrain init without --record')]);
+    );
+    place.write('server.js', 'throw new Error("not yet");');
+    const first = place.spawn(['init', '--record', 'node use.test.js'], { env });
+    expect([first.status, first.stdout]).toEqual([1, expect.stringContaining('run splitbrain init without --record')]);
 
-  place.write('server.js', `require('./app.js').server.listen(3000);`);
-  const { scenario, served } = initShape.parse(JSON.parse((await place.run(['init', '--json'])).stdout));
-  expect([scenario, served]).toEqual(['splitbrain/scenario-2.yaml', ['postUserFollow']]);
-  const { stdout } = await place.run(['fuzz', scenario!, '--runs', '2']);
-  expect(stdout).toContain('corrupted state in postUserFollow + postUserFollow');
-  const repros = readdirSync(place.path('.splitbrain')).filter((name) => /-\d+(-small)?\.json$/.test(name));
-  expect(repros).toHaveLength(2);
-  expect(repros.map((name) => readFileSync(place.path(`.splitbrain/${name}`), 'utf8')).join()).not.toContain('hush');
-});
+    place.write('server.js', `require('./app.js').server.listen(3000);`);
+    const { scenario, served } = initShape.parse(JSON.parse((await place.run(['init', '--json'])).stdout));
+    expect([scenario, served]).toEqual(['splitbrain/scenario-2.yaml', ['postUserFollow']]);
+    const { stdout } = await place.run(['fuzz', scenario!, '--runs', '2']);
+    expect(stdout).toContain('corrupted state in postUserFollow + postUserFollow');
+    const repros = readdirSync(place.path('.splitbrain')).filter((name) => /-\d+(-small)?\.json$/.test(name));
+    expect(repros).toHaveLength(2);
+    expect(repros.map((name) => readFileSync(place.path(`.splitbrain/${name}`), 'utf8')).join()).not.toContain('hush');
+  },
+);
 
 it('keeps two users apart if the server has its data in memory', async () => {
   const { place } = application();
@@ -276,7 +281,7 @@ it('keeps each purpose of a route, and states the limits', async () => {
   expect(report).toContain('Data in memory is compared only through replies');
 });
 
-it('finds a lost update in memory, which repeating the writes would repair', async () => {
+it('finds a lost update in memory, which repeating the writes would repair', NIGHTLY, async () => {
   const { place } = application();
   place.write(
     'app.js',
@@ -300,7 +305,7 @@ it('finds a lost update in memory, which repeating the writes would repair', asy
   expect(stdout).toContain('wrong reply in patchList + patchList2');
 });
 
-it('records a development server until Ctrl-C, with the options that Node already has', async () => {
+it('records a development server until Ctrl-C, with the options that Node already has', NIGHTLY, async () => {
   const { place, env } = application();
   const server = `if (process.title === 'given') require('./call.js')('POST /from-browser').then(() => console.log('answered'));
     setInterval(() => {}, 1000);`;

@@ -4,6 +4,7 @@ import type { InitReport } from '../../../../analysis/report/json/init-report.js
 import { folderWith } from '../../../programs/programs.js';
 import { lacksPostgres } from '../../../programs/web/services/postgres/script.js';
 import { Workplace } from '../workplace.js';
+import { NIGHTLY } from '../../../optional.js';
 
 const SCENARIO = 'splitbrain/scenario.yaml';
 const LISTEN = "require('http').createServer((_, response) => response.end()).listen(3000, process.env.HOST);";
@@ -82,7 +83,7 @@ it('makes up a key pair, and the secrets that no error names', async () => {
   expect((await init({ 'server.js': server })).problems).toBe('');
 });
 
-it.skipIf(lacksPostgres)('creates the database for which the application asks', async () => {
+it.skipIf(lacksPostgres)('creates the database for which the application asks', NIGHTLY, async () => {
   const folder = folderWith({
     'package.json': '{ "main": "server.js", "dependencies": { "pg": "8" } }',
     '.env.example': 'DEV_DB_URL=postgres://dev@localhost/site_dev\nPROD_DB_URL=postgres://live@localhost/site_live',

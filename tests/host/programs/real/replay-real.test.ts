@@ -9,6 +9,7 @@ import { realShape } from '../../../../analysis/report/json/real-report.js';
 import { ended, Workplace } from '../../cli/workplace.js';
 import { LACKS_REDIS, until } from '../../workers/distributed/test-redis.js';
 import { BUILD_MS, lacksGo } from '../../../programs/wasm/probes.js';
+import { NIGHTLY, sampled } from '../../../optional.js';
 
 let place: Workplace;
 beforeEach(() => void (place = new Workplace()));
@@ -44,7 +45,7 @@ function marksIn(file: string): string[] {
 }
 
 describe('replay --real', () => {
-  it('loads replacements, paths under the working directory and the output of tsc', async () => {
+  it('loads replacements, paths under the working directory and the output of tsc', NIGHTLY, async () => {
     place.write('p.cjs', 'exports.v = 1;');
     place.write('tsconfig.json', '{ "compilerOptions": { "target": "es2021" } }');
     place.write(
@@ -56,7 +57,7 @@ describe('replay --real', () => {
     expect(await replayReal()).toMatchObject({ status: 1 });
   });
 
-  it('gives a replacement the original from the folder of its importer', async () => {
+  it('gives a replacement the original from the folder of its importer', NIGHTLY, async () => {
     for (const name of ['a', 'b']) place.write(`service/node_modules/${name}/index.js`, 'exports.v = 3;');
     place.write('a.cjs', `exports.v = require('a').v + 1;`);
     place.write('b.mjs', `export { v } from 'b';`);
@@ -66,18 +67,22 @@ describe('replay --real', () => {
     expect(await replayReal()).toMatchObject({ status: 1 });
   });
 
-  it.skipIf(lacksGo)('runs the native build of a Go program, unless it uses UDP', { timeout: BUILD_MS }, async () => {
-    cpSync(new URL('go-node', import.meta.url), place.path('node'), { recursive: true });
-    const programs = { server: './node', caller: './node $NETWORK' };
-    writeRepro({}, { nodes: ['server', 'caller'], programs, env: { NETWORK: 'tcp' }, until: '10s' }, 'no-exceptions');
-    const message = expect.stringMatching(
-      /hello 198.18.0.2 from server; .*:81: connect: connection refused; .*no such host/,
-    );
-    expect(await replayReal()).toMatchObject({ verdict: 'confirmed', simulatedNodes: [], attempts: [{ message }] });
-    expect(await place.refusal(['replay', 'repro.json', '--real', '--set', 'options.NETWORK=udp'])).toContain(
-      'cannot confine node to loopback: caller uses a udp socket',
-    );
-  });
+  it.skipIf(lacksGo)(
+    'runs the native build of a Go program, unless it uses UDP',
+    { ...NIGHTLY, timeout: BUILD_MS },
+    async () => {
+      cpSync(new URL('go-node', import.meta.url), place.path('node'), { recursive: true });
+      const programs = { server: './node', caller: './node $NETWORK' };
+      writeRepro({}, { nodes: ['server', 'caller'], programs, env: { NETWORK: 'tcp' }, until: '10s' }, 'no-exceptions');
+      const message = expect.stringMatching(
+        /hello 198.18.0.2 from server; .*:81: connect: connection refused; .*no such host/,
+      );
+      expect(await replayReal()).toMatchObject({ verdict: 'confirmed', simulatedNodes: [], attempts: [{ message }] });
+      expect(await place.refusal(['replay', 'repro.json', '--real', '--set', 'options.NETWORK=udp'])).toContain(
+        'cannot confine node to loopback: caller uses a udp socket',
+      );
+    },
+  );
 
   it("sends the operator's requests to a library, and follows its configuration", async () => {
     const node = `let voters = splitbrain.members;
@@ -154,7 +159,7 @@ describe('replay --real', () => {
     expect(await replayReal('--set', 'env.MODE=irrelevant')).toMatchObject({ verdict: 'confirmed' });
   });
 
-  it('gives ETIMEDOUT to a connection that times out in the scenario', async () => {
+  it('gives ETIMEDOUT to a connection that times out in the scenario', NIGHTLY, async () => {
     const server = `require('node:net').createServer().listen(80);`;
     const client = `setTimeout(() => require('node:net').connect(80, 'server').setKeepAlive(true, 1000), 10);`;
     const faults = [{ do: 'partition', shape: { isolate: 'server' }, at: '100ms' }];
@@ -166,7 +171,7 @@ describe('replay --real', () => {
     });
   });
 
-  it('applies signals, partitions and clock jumps at the same points as the simulator', async () => {
+  it('applies signals, partitions and clock jumps at the same points as the simulator', NIGHTLY, async () => {
     const node = `const fs = require('node:fs'), { mark } = splitbrain;
       fs.appendFileSync('/data/starts', 'x');
       mark('start-' + fs.readFileSync('starts', 'utf8') + require('node:crypto').randomInt(1e9) + Math.random());
@@ -316,7 +321,7 @@ describe('the isolation of real processes', () => {
     return new Set(rows.filter((row) => open.includes(`socket:[${row[9]}]`)).map((row) => row[1]!.split(':')[0]!));
   }
 
-  it.runIf(process.platform === 'linux').each(['SIGINT', 'SIGKILL'] as const)(
+  it.runIf(process.platform === 'linux').each(sampled(['SIGINT', 'SIGKILL'] as const, { every: 2, from: 1 }))(
     'listens only on loopback, and leaves nothing behind after %s, not even a paused process',
     async (signal) => {
       const program = `require('node:net').createServer().listen(80, '0.0.0.0');
@@ -349,24 +354,28 @@ it('a command line runs with its arguments and variables, unless it has several 
   expect((await place.run(['replay', 'repro.json', '--real'])).stderr).toContain('only one file on each node');
 });
 
-it('confirms with model: self that the project of `new program` loses a like, unless it is fixed', async () => {
-  const edit = (file, change) => place.write(file, change(readFileSync(place.path(file), 'utf8')));
-  await place.run(['new', 'program', 'likes']);
-  edit('likes/scenario.yaml', (text) =>
-    text.replace('model: counter', 'model: self, settle: 50ms').replace('count: 2', '$&, timeout: 200ms'),
-  );
-  // Real file operations are too fast to overlap reliably.
-  edit('likes/server.js', (text) => text.replace('if (', 'await new Promise((wake) => setTimeout(wake, 20));\n$&'));
-  const { failures } = JSON.parse(
-    (await place.run(['fuzz', 'likes/scenario.yaml', '--workers', '1', '--no-shrink', '--json'])).stdout,
-  );
-  const replay = async () => (await place.run(['replay', failures[0].repro, '--real', '-n', '1'])).stdout;
-  expect(await replay()).toMatch(/confirmed[^]*corrupted state in add \+ add/);
-  edit('likes/server.js', (text) =>
-    text.replace(
-      'createServer(',
-      'let queue = Promise.resolve();\n((handle) => createServer((...args) => (queue = queue.then(() => handle(...args)))))(',
-    ),
-  );
-  expect(await replay()).toContain('failed in 0 of 1');
-});
+it(
+  'confirms with model: self that the project of `new program` loses a like, unless it is fixed',
+  NIGHTLY,
+  async () => {
+    const edit = (file, change) => place.write(file, change(readFileSync(place.path(file), 'utf8')));
+    await place.run(['new', 'program', 'likes']);
+    edit('likes/scenario.yaml', (text) =>
+      text.replace('model: counter', 'model: self, settle: 50ms').replace('count: 2', '$&, timeout: 200ms'),
+    );
+    // Real file operations are too fast to overlap reliably.
+    edit('likes/server.js', (text) => text.replace('if (', 'await new Promise((wake) => setTimeout(wake, 20));\n$&'));
+    const { failures } = JSON.parse(
+      (await place.run(['fuzz', 'likes/scenario.yaml', '--workers', '1', '--no-shrink', '--json'])).stdout,
+    );
+    const replay = async () => (await place.run(['replay', failures[0].repro, '--real', '-n', '1'])).stdout;
+    expect(await replay()).toMatch(/confirmed[^]*corrupted state in add \+ add/);
+    edit('likes/server.js', (text) =>
+      text.replace(
+        'createServer(',
+        'let queue = Promise.resolve();\n((handle) => createServer((...args) => (queue = queue.then(() => handle(...args)))))(',
+      ),
+    );
+    expect(await replay()).toContain('failed in 0 of 1');
+  },
+);

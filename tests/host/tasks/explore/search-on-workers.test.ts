@@ -3,6 +3,7 @@ import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { ModelSource } from '../../../../host/tasks/explore/load-model.js';
 import type * as Workers from '../../../../host/tasks/explore/search-on-workers.js';
 import { Workplace } from '../../cli/workplace.js';
+import { NIGHTLY } from '../../../optional.js';
 
 const built = new URL('../../../../dist/runner/search-on-workers.js', import.meta.url);
 const { SearchWorkers } = (await import(built.href)) as typeof Workers;
@@ -79,7 +80,7 @@ it('does not resume a search after a file that its handlers read has changed', a
   await expect(searchOnWorkers(source, resuming)).rejects.toThrow('limit.txt changed after it was saved');
 });
 
-it('does not resume after a change to a package, an environment variable or a setting', async () => {
+it('does not resume after a change to a package, an environment variable or a setting', NIGHTLY, async () => {
   onTestFinished(() => void vi.unstubAllEnvs());
   here.write('node_modules/limits/package.json', '{ "type": "module", "main": "index.js" }');
   here.write('node_modules/limits/index.js', 'export const limit = 9;');
@@ -103,7 +104,7 @@ it('does not resume after a change to a package, an environment variable or a se
   );
 });
 
-it('does not resume with a new environment variable if the scenario has copied them all', async () => {
+it('does not resume with a new environment variable if the scenario has copied them all', NIGHTLY, async () => {
   onTestFinished(() => void vi.unstubAllEnvs());
   const source = ring('copies', '', `process.env.PATH += ''; const { RING_NEW } = { ...process.env };`);
   const checkpointFile = here.path('copies.checkpoint');
@@ -130,7 +131,7 @@ describe('a faulty handler', () => {
     expect([status, stdout, stderr]).toEqual([1, '', expect.stringContaining('a message handler is stuck in a loop')]);
   });
 
-  it('does not keep an abort from ending the search if it hangs', async () => {
+  it('does not keep an abort from ending the search if it hangs', NIGHTLY, async () => {
     const abort = new AbortController();
     const onProgress = (): void => void setTimeout(() => abort.abort(new Error('interrupted')), 300);
     const source = ring('hangs', 'for (;;);');

@@ -5,6 +5,7 @@ import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { UsageError } from '../../../../engine/index.js';
 import { ended, Workplace } from '../../cli/workplace.js';
 import { node } from '../../built.js';
+import { NIGHTLY } from '../../../optional.js';
 import { freePort, LACKS_REDIS, TestRedis, until } from './test-redis.js';
 
 const PASSWORD = 'correct-horse';
@@ -38,7 +39,7 @@ it.each([
   expect(await refusal(url.replace('PORT', `${await freePort()}`))).toContain(problem);
 });
 
-it('gives up on a server that does not answer', async () => {
+it('gives up on a server that does not answer', NIGHTLY, async () => {
   const server = createServer((socket) => socket.resume()).listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
   await once(server, 'listening');

@@ -11,7 +11,7 @@ import { sharedPool } from '../../cli/shared-pool.js';
 import { ended, toyScenario, Workplace } from '../../cli/workplace.js';
 import { node } from '../../built.js';
 import { LACKS_REDIS, TestRedis, until } from './test-redis.js';
-import { optional } from '../../../optional.js';
+import { NIGHTLY, optional } from '../../../optional.js';
 
 const IN_SOAK = optional('SOAK=2', process.env['SOAK'] !== undefined && !LACKS_REDIS);
 const LEASE = { SPLITBRAIN_LEASE_MS: '1500' };
@@ -105,7 +105,7 @@ describe.skipIf(LACKS_REDIS)('a campaign on worker processes', () => {
     expect(await result.finally(() => worker.close())).toEqual(await (await sharedPool(() => {})).submit(job));
   });
 
-  it('follows its address to a new primary, some time after the old one has become a replica', async () => {
+  it('follows its address to a new primary, some time after the old one has become a replica', NIGHTLY, async () => {
     vi.stubEnv('SPLITBRAIN_LEASE_MS', LEASE.SPLITBRAIN_LEASE_MS);
     const next = await TestRedis.start();
     let primary = redis;

@@ -9,6 +9,7 @@ import type { Executor, FuzzOptions, Job, RedisPool, RedisWorker } from '../../.
 import { VERSION } from '../../../../harness/version.js';
 import { toyScenario, Workplace } from '../../cli/workplace.js';
 import { node } from '../../built.js';
+import { NIGHTLY, sampled } from '../../../optional.js';
 import { LACKS_REDIS, TestRedis, until } from './test-redis.js';
 
 const SHORT = { until: '300ms', 'clients.stop': '200ms' };
@@ -86,36 +87,45 @@ describe.skipIf(LACKS_REDIS)('a pool with a worker in this process', () => {
     );
   });
 
-  it('gives plans that depend on the code the same results as one thread, shards and a resumed campaign', async () => {
-    const onTimer = 'if (node.random.integer("luck", 1, 20) === 1) throw new Error("bad luck");';
-    const toy = place.write('observed.ts', toyScenario({ onTimer, world: 'swarm: {}' }));
-    // These seeds are the portfolio's first round.
-    const options = { seed: '21', runs: 16, keepGoing: true, shrink: false, executor: local };
-    const [remote, expected] = await onBoth((executor) => campaign(toy, { ...options, executor }));
-    expect(remote).toBe(expected);
-    const { events, faults, failures } = await node.fuzz(toy, { ...options, out: 'out' });
-    expect(failures.map(({ strategy }) => strategy)).toEqual(expect.arrayContaining(['sweep', 'pressure', 'phases']));
+  it(
+    'gives plans that depend on the code the same results as one thread, shards and a resumed campaign',
+    NIGHTLY,
+    async () => {
+      const onTimer = 'if (node.random.integer("luck", 1, 20) === 1) throw new Error("bad luck");';
+      const toy = place.write('observed.ts', toyScenario({ onTimer, world: 'swarm: {}' }));
+      // These seeds are the portfolio's first round.
+      const options = { seed: '21', runs: 16, keepGoing: true, shrink: false, executor: local };
+      const [remote, expected] = await onBoth((executor) => campaign(toy, { ...options, executor }));
+      expect(remote).toBe(expected);
+      const { events, faults, failures } = await node.fuzz(toy, { ...options, out: 'out' });
+      expect(failures.map(({ strategy }) => strategy)).toEqual(expect.arrayContaining(['sweep', 'pressure', 'phases']));
 
-    const same = {
-      events,
-      faults,
-      failures: failures.map(({ seed, strategy, digest }) => ({ seed, strategy, digest })),
-    };
-    await node.fuzz(toy, { ...options, runs: 7, out: 'resumed' });
-    expect(await node.fuzz(toy, { ...options, resume: true, out: 'resumed' })).toMatchObject(same);
-    const shards = [2, 1].map((index) => node.fuzz(toy, { ...options, runs: 8, shard: { index, count: 2 } }));
-    const files = (await Promise.all(shards)).map((shard) => shard.campaign);
-    expect(await node.mergeCampaigns(files, { out: 'merged' })).toMatchObject(same);
-  });
+      const same = {
+        events,
+        faults,
+        failures: failures.map(({ seed, strategy, digest }) => ({ seed, strategy, digest })),
+      };
+      await node.fuzz(toy, { ...options, runs: 7, out: 'resumed' });
+      expect(await node.fuzz(toy, { ...options, resume: true, out: 'resumed' })).toMatchObject(same);
+      const shards = [2, 1].map((index) => node.fuzz(toy, { ...options, runs: 8, shard: { index, count: 2 } }));
+      const files = (await Promise.all(shards)).map((shard) => shard.campaign);
+      expect(await node.mergeCampaigns(files, { out: 'merged' })).toMatchObject(same);
+    },
+  );
 
   const set = '{ until: 300ms, clients.stop: 200ms, network.loss: [0, 0.2] }';
   const timeUntil = '{ stored: { mark: kept-newer } }';
-  it.each([
-    `name: Loss\nscenarios: [abd/happy-path]\nset: ${set}\ntimeUntil: ${timeUntil}\nseeds: 3\n`,
-    'name: Trace\ntrace: { file: outages.csv, unit: s, means: crash }\nprotocols: [raft]\nseeds: 2\n',
-    'name: Fleet\ntrace: { file: outages.csv, unit: s, means: wipe, nodes: 3, fleetSize: 6 }\nprotocols: [raft]\n' +
-      'placement: { count: 10 }\nreplacement: 1min\nseeds: 2\n',
-  ])('gives study %$ the same files', async (study) => {
+  it.each(
+    sampled(
+      [
+        `name: Loss\nscenarios: [abd/happy-path]\nset: ${set}\ntimeUntil: ${timeUntil}\nseeds: 3\n`,
+        'name: Trace\ntrace: { file: outages.csv, unit: s, means: crash }\nprotocols: [raft]\nseeds: 2\n',
+        'name: Fleet\ntrace: { file: outages.csv, unit: s, means: wipe, nodes: 3, fleetSize: 6 }\nprotocols: [raft]\n' +
+          'placement: { count: 10 }\nreplacement: 1min\nseeds: 2\n',
+      ],
+      { every: 3 },
+    ),
+  )('gives study %$ the same files', async (study) => {
     place.write('outages.csv', 'node,start,end\na,100,900\nb,300,700\nc,1000,1100\n');
     place.write('study.yaml', study);
     const [remote, expected] = await onBoth(async (executor) => {
@@ -158,14 +168,14 @@ describe.skipIf(LACKS_REDIS)('a pool with a worker in this process', () => {
     await redis.client.hdel(OFFERS_KEY, 'f'.repeat(16));
   });
 
-  it('measures the same code coverage', async () => {
+  it('measures the same code coverage', NIGHTLY, async () => {
     const toy = place.write('covered.ts', toyScenario({ onTimer: 'if (node.id === "n9") return;' }));
     const [remote, expected] = await onBoth((executor) => campaign(toy, { runs: 2, coverage: true, executor }));
     expect(remote).toBe(expected);
     expect(remote).toContain('"missedBranches":[{"file":"covered.ts","line":11,"type":"if","arm":0}]');
   });
 
-  it('gives the mutants of a file the same fates', async () => {
+  it('gives the mutants of a file the same fates', NIGHTLY, async () => {
     const onMessage = "if (message.value.n < 0) throw new Error('negative'); node.durable.seen++;";
     const file = place.write('toy.mjs', toyScenario({ onMessage }).replace(/<any>|: any| as any/g, ''));
     const [remote, expected] = await onBoth(async (executor) => {

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { withoutProgress } from '../../cli/without-progress.js';
 import { Workplace } from '../../cli/workplace.js';
+import { NIGHTLY } from '../../../optional.js';
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
 const read = (name: string): string => readFileSync(`${root}examples/cluster/${name}`, 'utf8');
@@ -35,7 +36,7 @@ describe('the commands, shard by shard, of the file for', () => {
     expect(bash(merge, variablesOf(1))).toMatchObject({ status: 1, stdout: expect.stringContaining('6 runs') });
   }
 
-  it('GitHub Actions', () => {
+  it('GitHub Actions', NIGHTLY, () => {
     type Jobs = Record<string, { steps: { run?: string }[] }>;
     const { jobs } = parse(read('github-actions.yml')) as { jobs: Jobs };
     const script = (job: string) => `set -e\n${jobs[job]!.steps.find(({ run }) => run?.includes('splitbrain'))!.run}`;
@@ -48,7 +49,7 @@ describe('the commands, shard by shard, of the file for', () => {
     check(script, (shard) => ({ ...job, SLURM_ARRAY_TASK_ID: `${shard}` }), /--wrap "(.*)"/.exec(script)![1]!);
   });
 
-  it('Kubernetes', () => {
+  it('Kubernetes', NIGHTLY, () => {
     const [, fuzz, merge] = parseAllDocuments(read('kubernetes-job.yaml')).map((document) =>
       String(document.getIn(['spec', 'template', 'spec', 'containers', 0, 'command', 2])),
     );

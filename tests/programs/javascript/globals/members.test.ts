@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { REAL_MEMBERS } from '../../../../programs/javascript/built-ins/real-members.js';
 import { IMITATED_GLOBALS, REAL_GLOBALS } from '../../../../programs/javascript/globals/unknown-globals.js';
 import { folderWith, runPrograms } from '../../programs.js';
+import { NIGHTLY } from '../../../optional.js';
 import { evaluate, inFreshNode } from './results.js';
 
 const COMMAND = fileURLToPath(new URL('../../../../bin/splitbrain.js', import.meta.url));
@@ -136,7 +137,7 @@ describe('a member that is neither pure nor imitated', () => {
   });
 });
 
-test('what a later Node adds is refused, and what it removes is absent', () => {
+test('what a later Node adds is refused, and what it removes is absent', NIGHTLY, () => {
   const cwd = folderWith({
     'later-node.cjs': `const leak = () => 'the real machine';
       for (const name of ['zlib', 'fs', 'process']) require(name).added = leak;

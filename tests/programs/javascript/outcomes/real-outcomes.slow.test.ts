@@ -5,13 +5,14 @@ import { describe, expect, test } from 'vitest';
 import { defineScenario, runScenario } from '../../../../harness/index.js';
 import { definePrograms, inMacrotask } from '../../../../host/api/runtime.js';
 import { folderWith, printed } from '../../programs.js';
+import { byTier } from '../../../optional.js';
 
 // The other comparisons with Node make one call at a time, and show that we do nothing that Node would not. This one
 // shows the opposite direction: whatever Node does with two concurrent operations, some seed does too.
 
 const PROGRAM = fileURLToPath(new URL('run-pair.cjs', import.meta.url));
 const SOAK = Number(process.env['SOAK'] ?? 1);
-const PAIRS = 60 * SOAK;
+const PAIRS = byTier(15, 60) * SOAK;
 const REAL_TRIALS = 25;
 const TRIALS_PER_SEED = 25;
 /** The search ends as soon as it has found every outcome, which for most pairs takes one seed. */

@@ -5,6 +5,7 @@ import { inMacrotask } from '../../../../programs/index.js';
 import { fuzzSeed } from '../../../../analysis/search/index.js';
 import { printed, runPrograms, scenarioOf } from '../../programs.js';
 import { lacksPackages } from '../../test-packages.js';
+import { sampled } from '../../../optional.js';
 
 const NODE = `new (require('node:sqlite').DatabaseSync)('app.db')`;
 const BETTER = `require('better-sqlite3')('app.db')`;
@@ -52,15 +53,20 @@ async function outcomes(journal: string, synchronous: string, scope: string, see
 
 // The guarantees are those in SQLite's documentation of `PRAGMA synchronous`.
 describe('a crash at any system call', () => {
-  test.each([
-    ['WAL', 'FULL', ['intact']],
-    ['WAL', 'NORMAL', ['intact', 'lost']],
-    ['DELETE', 'EXTRA', ['intact']],
-    // The removal of the journal is not synced. If the journal comes back, it undoes the last commit.
-    ['DELETE', 'FULL', ['intact', 'lost']],
-    ['TRUNCATE', 'FULL', ['intact']],
-    ['DELETE', 'OFF', ['corrupt', 'intact', 'lost']],
-  ])('of the machine, with %s and %s, leaves the database %j', async (journal, synchronous, expected) => {
+  test.each(
+    sampled(
+      [
+        ['WAL', 'FULL', ['intact']],
+        ['WAL', 'NORMAL', ['intact', 'lost']],
+        ['DELETE', 'EXTRA', ['intact']],
+        // The removal of the journal is not synced. If the journal comes back, it undoes the last commit.
+        ['DELETE', 'FULL', ['intact', 'lost']],
+        ['TRUNCATE', 'FULL', ['intact']],
+        ['DELETE', 'OFF', ['corrupt', 'intact', 'lost']],
+      ],
+      { every: 3, from: 1 },
+    ),
+  )('of the machine, with %s and %s, leaves the database %j', async (journal, synchronous, expected) => {
     expect(await outcomes(journal, synchronous, 'machine', 2)).toEqual(expected);
   });
 
@@ -80,13 +86,18 @@ describe('a crash at any system call', () => {
 });
 
 describe('fuzzing a store', () => {
-  test.for([
-    [NODE, 'journal_mode = WAL; PRAGMA synchronous = NORMAL', true],
-    [NODE, 'synchronous = OFF', true],
-    [NODE, 'journal_mode = WAL', false],
-    [BETTER, 'journal_mode = WAL', true],
-    [BETTER, 'journal_mode = WAL; PRAGMA synchronous = FULL', false],
-  ] as const)('in %s with %s finds a lost write: %s', async ([open, pragma, isFound], { skip }) => {
+  test.for(
+    sampled(
+      [
+        [NODE, 'journal_mode = WAL; PRAGMA synchronous = NORMAL', true],
+        [NODE, 'synchronous = OFF', true],
+        [NODE, 'journal_mode = WAL', false],
+        [BETTER, 'journal_mode = WAL', true],
+        [BETTER, 'journal_mode = WAL; PRAGMA synchronous = FULL', false],
+      ] as const,
+      { every: 3, from: 1 },
+    ),
+  )('in %s with %s finds a lost write: %s', async ([open, pragma, isFound], { skip }) => {
     skip(open === BETTER && lacksPackages);
     const program = `const db = ${open};
       db.exec('PRAGMA ${pragma}; CREATE TABLE IF NOT EXISTS kv (key PRIMARY KEY, value)');

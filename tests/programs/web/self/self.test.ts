@@ -9,6 +9,7 @@ import { runs } from '../../../../host/api/fast-check.js';
 import { expectFixed, expectHoldsAsync } from '../../../../host/api/testing.js';
 import { checkProperty } from '../../../check-property.js';
 import { idleCheckText } from '../../../../host/api/test-support/expect-coverage.js';
+import { NIGHTLY } from '../../../optional.js';
 
 const CLIENT = `const call = (name) => async ({ value = 0 }, { host }) => {
   const response = await fetch(\`http://\${host}/\${name}/\${value}\`);
@@ -469,7 +470,7 @@ it('agrees with the checker that knows the model, on generated counters', async 
   expect(verdicts).toEqual(new Set(['ok', 'violation', 'undecided']));
 });
 
-it('checks the runs that fast-check generates', async () => {
+it('checks the runs that fast-check generates', NIGHTLY, async () => {
   const check = (code) => {
     const scenario = service(server(code), {}, { swarm: { families: ['pause', 'link'] } });
     const property = fc.property(runs(scenario), (run) => expectHoldsAsync(scenario, run));
@@ -485,7 +486,7 @@ describe('a lock in add, beside a read that also increments', () => {
   it.each([
     ['another counter', 'm', 'the requests of the saved run now pass, but other requests violate'],
     ['the same counter', 'n', 'the bug remains, or there is a second one'],
-  ])('is told apart from a race on %s', async (_, counter, message) => {
+  ])('is told apart from a race on %s', NIGHTLY, async (_, counter, message) => {
     const broken = service(server(RACY, increment(counter)));
     const outcomes = await inMacrotask(() => ['1', '2', '3'].map((seed) => fuzzSeed(broken, seed, { settings: {} })));
     const { repro } = outcomes.find(({ cause }) => cause === 'corrupted state in add + add');

@@ -6,6 +6,7 @@ import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { Workplace } from '../../../../host/cli/workplace.js';
 import { folderWith } from '../../../programs.js';
 import { PACKAGES } from '../../../test-packages.js';
+import { NIGHTLY, sampled } from '../../../../optional.js';
 import { lacksPostgres } from './script.js';
 
 const examples = fileURLToPath(new URL('../../../../../examples/programs/postgres/', import.meta.url));
@@ -35,7 +36,7 @@ describe.skipIf(lacksExamples).each([
   { name: 'write-skew', seed: '1', property: 'a doctor is on call', control: 'SERIALIZABLE' },
   { name: 'double-charge', seed: '2', property: 'one charge for each purchase', control: 'SAME_KEY' },
   { name: 'outbox', seed: '3', property: 'every event is published', control: 'NO_CURSOR' },
-])('the example $name', ({ name, seed, property, control }) => {
+])('the example $name', NIGHTLY, ({ name, seed, property, control }) => {
   const fuzz = (...flags: string[]) =>
     place.run(['fuzz', `${examples}${name}/scenario.yaml`, '--seed', seed, '--no-shrink', '--workers', '1', ...flags]);
 
@@ -47,11 +48,16 @@ describe.skipIf(lacksExamples).each([
   });
 });
 
-test.skipIf(lacksExamples).each([
-  ['stale-read', 'not read-your-writes', 'CHECK_POSITION=true'],
-  ['lost-order', 'strict/lost-commit', 'COMMIT=on'],
-  ['two-primaries', 'strict/lost-commit', 'FENCE=true'],
-])('the replica example %s reports %s, and its seed passes with %s', async (name, violation, control) => {
+test.skipIf(lacksExamples).each(
+  sampled(
+    [
+      ['stale-read', 'not read-your-writes', 'CHECK_POSITION=true'],
+      ['lost-order', 'strict/lost-commit', 'COMMIT=on'],
+      ['two-primaries', 'strict/lost-commit', 'FENCE=true'],
+    ],
+    { every: 3 },
+  ),
+)('the replica example %s reports %s, and its seed passes with %s', async (name, violation, control) => {
   const fuzz = (...flags: string[]) =>
     place.run(['fuzz', `${examples}replicas/${name}.yaml`, '--no-shrink', '--workers', '1', ...flags]);
   const { stdout } = await fuzz('--runs', '20');
@@ -63,7 +69,7 @@ test.skipIf(lacksExamples).each([
 test.skipIf(lacksExamples).each([
   ['lost-update', 'FOR_UPDATE', 'db accounts: balance'],
   ['write-skew', 'SERIALIZABLE', 'db doctors: on_call'],
-])('model: self finds the %s without its invariant, and passes with %s', async (name, control, row) => {
+])('model: self finds the %s without its invariant, and passes with %s', NIGHTLY, async (name, control, row) => {
   const text = readFileSync(`${examples}${name}/scenario.yaml`, 'utf8')
     .replace(/ {6}invariants:\n( {8}.*\n)+/, '')
     .replaceAll('./', `${examples}${name}/`);

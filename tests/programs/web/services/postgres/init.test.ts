@@ -13,6 +13,7 @@ import {
   releaseCluster,
 } from '../../../../../programs/web/services/postgres/real/cluster-pool.js';
 import { folderWith, printed } from '../../../programs.js';
+import { NIGHTLY } from '../../../../optional.js';
 import { lacksPostgres, linesOf, runScript, TABLE } from './script.js';
 
 const FIXTURES = fileURLToPath(new URL('fixtures', import.meta.url));
@@ -49,7 +50,7 @@ function realOutput(commands: string): string {
 }
 
 describe.skipIf(lacksPostgres)('scripts', () => {
-  test('an entrypoint script, and dumps of its result, give the rows that bash and psql give', async () => {
+  test('an entrypoint script, and dumps of its result, give the rows that bash and psql give', NIGHTLY, async () => {
     const folder = folderWith({ 'role.sql': 'create user two' });
     const real = realOutput(`bash entrypoint.sh >/dev/null
       psql -qc 'alter table log owner to one; grant select on log to two; create policy p on log to three using (true)'
@@ -68,7 +69,7 @@ describe.skipIf(lacksPostgres)('scripts', () => {
     expect(await rows('one', `${folder}/all.sql`)).toEqual([real.trim()]);
   });
 
-  test("psql's output, statuses and options give the rows that the real one gives", async () => {
+  test("psql's output, statuses and options give the rows that the real one gives", NIGHTLY, async () => {
     const real = realOutput(`bash clients.sh >/dev/null; psql -Atc "select string_agg(line, ' ') from log"`);
     expect(real).toContain('continued');
     expect(await linesOf(query('select * from log'), { db: { init: `${FIXTURES}/clients.sh` } })).toEqual([
@@ -127,7 +128,7 @@ describe.skipIf(lacksPostgres)('scripts', () => {
     expect(result.reportedNotChecked?.map(({ check }) => check) ?? []).toEqual(isListed ? ['database locales'] : []);
   });
 
-  test('newer dumps, encodings, transactions of migrations, and features that nothing uses', async () => {
+  test('newer dumps, encodings, transactions of migrations, and features that nothing uses', NIGHTLY, async () => {
     const insert = "insert into t values ('é€');\r\n";
     const utf16 = () => Buffer.from(`\ufeff${insert}`, 'utf16le');
     const folder = folderWith({

@@ -3,10 +3,11 @@ import { runScenario } from '../../../../../harness/index.js';
 import { notCheckedIn } from '../../../../../harness/check/coverage.js';
 import { inMacrotask } from '../../../../../programs/index.js';
 import { printed } from '../../../programs.js';
+import { NIGHTLY } from '../../../../optional.js';
 import { lacksPostgres, linesOf, runScript, scriptScenario, TABLE } from './script.js';
 
 describe.skipIf(lacksPostgres)('time and randomness', () => {
-  test('every time function follows the simulation, and now() is the start of the transaction', async () => {
+  test('every time function follows the simulation, and now() is the start of the transaction', NIGHTLY, async () => {
     const lines = await linesOf(`
       const a = await connect();
       await a.query(\`create table t (at timestamptz default CURRENT_TIMESTAMP(0), day date default ('now'::text)::date);
@@ -244,7 +245,7 @@ describe.skipIf(lacksPostgres)('the protocol', () => {
     expect(lines).toEqual(['b kept 1 1.0', 'c kept 1 2.0']);
   });
 
-  test('postgres.js: Flush, pipelines, cursors, errors, COPY and LISTEN', async () => {
+  test('postgres.js: Flush, pipelines, cursors, errors, COPY and LISTEN', NIGHTLY, async () => {
     const lines = await linesOf(`
       const sql = (await import('postgres')).default('postgres://anyone:secret@db/anything', { max: 1, ssl: 'require' });
       await sql\`create table t (n int primary key)\`;

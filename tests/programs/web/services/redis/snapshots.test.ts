@@ -4,6 +4,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { planNotes } from '../../../../../harness/run/plan-notes.js';
 import { redis, type RedisOptions } from '../../../../../host/api/runtime.js';
 import { printed, runPrograms, type Setup } from '../../../programs.js';
+import { NIGHTLY } from '../../../../optional.js';
 import { LocalServer } from './local-server.js';
 import { lacksRedis, PrivateServer } from './real-server.js';
 
@@ -110,7 +111,7 @@ describe.skipIf(lacksRedis())('compared with redis-server 7.0 and its defaults',
     await fc.sample(fc.noBias(fc.array(step, { minLength: 25, maxLength: 25 })), { seed: 1, numRuns })
   ).map((steps) => [...steps, 'INCR n', 'SIGTERM']);
 
-  it('keeps and loses the same keys', { timeout: 300_000 + 2000 * numRuns }, async () => {
+  it('keeps and loses the same keys', { ...NIGHTLY, timeout: 300_000 + 2000 * numRuns }, async () => {
     const real: string[][] = [];
     for (let at = 0; at < numRuns; at += CONCURRENT_SERVERS_MAX)
       real.push(...(await Promise.all(sequences.slice(at, at + CONCURRENT_SERVERS_MAX).map(observeReal))));

@@ -5,6 +5,7 @@ import { ms, type FaultInput } from '../../../../engine/index.js';
 import { layOut } from '../../../../engine/layout/lay-out.js';
 import { systemProtocol } from '../../../../engine/layout/system-protocol.js';
 import { runQuiet } from '../../probe.js';
+import { sampled } from '../../../optional.js';
 import { FORMS, isModelled, mismatches, plans, syncMismatches, UNTIL } from './interval-law.js';
 import { observationsOf, witness } from './witness.js';
 
@@ -55,7 +56,7 @@ it('has a form of every kind of fault', () => {
   expect(Object.keys(FORMS).sort()).toEqual(FAULT_KIND_NAMES.toSorted());
 });
 
-describe.each(Object.entries(SYSTEMS))(
+describe.each(sampled(Object.entries(SYSTEMS), { every: 5 }))(
   'a fault is in effect exactly from its start to its end, with %s',
   (_, system) => {
     const { config, cast, refuses } = system;

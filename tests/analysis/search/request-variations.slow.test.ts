@@ -14,6 +14,7 @@ import { HALF_FIXES, writeHalfFix } from '../../../bench/fixes/half-fixes.js';
 import { defineProtocol } from '../../../engine/index.js';
 import { defineScenario } from '../../../harness/index.js';
 import { loadScenario } from '../../../host/input/loading/load.js';
+import { NIGHTLY } from '../../optional.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'request-variations-'));
 cpSync(new URL('../../fixtures/wrong-suspects', import.meta.url), folder, { recursive: true });
@@ -36,7 +37,7 @@ describe('changed requests', () => {
   const { bug: _, ...repro } = readRepro(readFileSync(join(folder, 'names-loop.json'), 'utf8'), 'names-loop.json');
   const original = join(folder, 'names.ts');
 
-  it('reject a move that validates only one more ancestor', async () => {
+  it('reject a move that validates only one more ancestor', NIGHTLY, async () => {
     const edited = join(folder, 'one-more-ancestor.ts');
     const source = readFileSync(original, 'utf8');
     const oneMore = '!isFile(name) ? [name, to, rows[to]!.parent ?? to]';

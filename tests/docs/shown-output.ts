@@ -1,9 +1,12 @@
 import { expect, it } from 'vitest';
 import { splitWords } from '../../host/cli/init/compose/split-words.js';
 import type { Workplace } from '../host/cli/workplace.js';
+import { NIGHTLY } from '../optional.js';
 import type { Fence } from '../tidy/repository.js';
 
 const PROMPT = '$ npx splitbrain ';
+/** These commands take half a minute each, and have shorter tests of their own. */
+const SLOW_COMMAND = / (cap --brief|mutate )/;
 
 export interface Outcome {
   /** The command's stdout, or its stderr if stdout is empty. */
@@ -54,7 +57,7 @@ export function commandsOf(fence: Fence): string[] {
  */
 export function itMatchesShownOutput(fence: Fence, place: Workplace, outputs?: Map<string, string>): void {
   for (const prompt of commandsOf(fence)) {
-    it(`line ${fence.line}: ${prompt}`, { timeout: 300_000 }, async () => {
+    it(`line ${fence.line}: ${prompt}`, { timeout: 300_000, ...(SLOW_COMMAND.test(prompt) && NIGHTLY) }, async () => {
       expect(prompt.startsWith(PROMPT)).toBe(true);
       const shown = fence.text.split('\n').slice(1);
       const { output, status } = await splitbrain(prompt.slice(PROMPT.length), place);

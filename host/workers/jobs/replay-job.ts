@@ -246,7 +246,7 @@ async function replayRepro(
   const runDirect =
     options.executionMode === 'direct' ? undefined : () => runRepro(known, repro, { host, ...PURPOSE.verdict });
   const { run, notes } = reconciled(replayed, [outputs.previewViolation], runDirect);
-  const failure = lacksExpectedViolation(run, repro) ? 'there' : failureIn(run, repro.property);
+  const failure = failureIn(run, repro);
   const shown = repro.property === undefined || failure === 'there';
   const changes = run.result.digest === repro.digest ? [] : environmentNote(repro.recordedWith, run);
   // Another verdict, or a --set, already shows that the run has changed.
@@ -306,8 +306,10 @@ async function storyOfTheorem(run: ScenarioRun, options: RunOptions): Promise<Pi
  * Determines whether a repro's failure still occurs. A violation of the property that the repro names always counts.
  * Any other violation counts only if the scenario does not expect it.
  */
-function failureIn(run: ScenarioRun, property: string | undefined): ReplayFacts['failure'] {
+function failureIn(run: ScenarioRun, repro: Repro): ReplayFacts['failure'] {
+  const { property } = repro;
   if (run.verdict === 'undecided') return null;
+  if (lacksExpectedViolation(run, repro)) return 'there';
   if (run.violations.some((violation) => violation.property === property)) return 'there';
   if (run.verdict === 'ok' || run.expected) return 'gone';
   return property === undefined ? 'there' : 'another';

@@ -54,8 +54,8 @@ it.each(sampled(['slots-tombstone.json', 'handover-probe.json'], { every: 2 }))(
     expect(handled.length).toBeGreaterThan(10);
     for (const { says, source } of handled) {
       const { file: name, line } = source!.statement ?? source!;
-      const caller = source!.caller === undefined ? '' : `:${source!.caller.line} → `;
-      expect(screen).toContain(`${says.replaceAll(/\s+/g, ' ')} ${name}${caller}:${line}`);
+      const caller = source!.caller === undefined ? '' : ` via line ${source!.caller.line}`;
+      expect(screen).toContain(`${says.replaceAll(/\s+/g, ' ')} ${name}:${line}${caller}`);
     }
   },
 );

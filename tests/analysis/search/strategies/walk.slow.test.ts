@@ -90,7 +90,11 @@ describe('the walk', () => {
     const scenario = { ...detector({ strategies: 'walk' }), budget: { events: 100 } };
     const { checks } = fuzzSeed(scenario, '1', { settings: {} });
     expect(checks).toContainEqual(
-      expect.objectContaining({ check: 'the safety of some walks', runs: 0, reason: expect.stringContaining('100') }),
+      expect.objectContaining({
+        check: 'the safety of some runs with overlapping faults',
+        runs: 0,
+        reason: expect.stringContaining('100'),
+      }),
     );
   });
 

@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { ONE_PROCESS } from '../host/api/vitest-flags.js';
 import { Workplace } from '../host/cli/workplace.js';
 import { fencesOf, type Fence } from '../tidy/repository.js';
-import { commandsOf, itMatchesShownOutput, linesOf, splitbrain, writeFilesOf } from './shown-output.js';
+import { commandsOf, itMatchesShownOutput, itRunsShownCommands, writeFilesOf } from './shown-output.js';
 
 /* Follows docs/getting-started.md in order: writes the files, edits them, runs the commands and compares their output. */
 
@@ -62,12 +62,7 @@ describe(PAGE, { timeout: 300_000 }, () => {
   for (const fence of fences) {
     if (fence.info === 'diff') it(`line ${fence.line}: edits the protocol`, () => applyDiff(fence));
     itMatchesShownOutput(fence, place);
-    for (const line of linesOf([fence])) {
-      it(line, async () => {
-        const { output, status } = await splitbrain(line.slice('npx splitbrain '.length), place);
-        expect(status, output).toBe(0);
-      });
-    }
+    itRunsShownCommands(fence, place);
   }
 
   it('the exported test passes with the fix', () => {

@@ -3,7 +3,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { Workplace } from '../host/cli/workplace.js';
 import { fencesOf } from '../tidy/repository.js';
 import { editOf } from './shown-edits.js';
-import { itMatchesShownOutput, linesOf, splitbrain, writeFilesOf } from './shown-output.js';
+import { itMatchesShownOutput, itRunsShownCommands, writeFilesOf } from './shown-output.js';
 
 /* Follows the recipes of docs/how-do-i.md in order, because later ones use and edit the files of earlier ones. */
 
@@ -24,12 +24,7 @@ describe(PAGE, () => {
     if (edit !== undefined)
       it(`line ${fence.line}: edits ${edit.file}`, () => place.write(edit.file, edit.apply(contentOf(edit.file))));
     itMatchesShownOutput(fence, place);
-    for (const line of linesOf([fence])) {
-      it(line, async () => {
-        const { output, status } = await splitbrain(line.slice('npx splitbrain '.length), place);
-        expect(status, output).toBe(0);
-      });
-    }
+    itRunsShownCommands(fence, place);
   }
 
   it.each([

@@ -45,6 +45,16 @@ export function linesOf(fences: readonly Fence[]): string[] {
     .filter((line) => line.startsWith('npx splitbrain ') && !/ open /.test(line));
 }
 
+/** Defines a test for each splitbrain command of an `sh` block, which must exit with 0. */
+export function itRunsShownCommands(fence: Fence, place: Workplace): void {
+  for (const line of linesOf([fence])) {
+    it(line, async () => {
+      const { output, status } = await splitbrain(line.slice('npx splitbrain '.length), place);
+      expect(status, output).toBe(0);
+    });
+  }
+}
+
 /** Returns the first line of a `console` block, which holds one command followed by its output. */
 export function commandsOf(fence: Fence): string[] {
   return fence.info === 'console' ? [fence.text.split('\n')[0]!] : [];

@@ -8,6 +8,7 @@ import type { Visit } from '../source/visit.js';
 import { firstViewMode } from '../view/view-mode.js';
 import { ALL_LESSONS, CATALOGUE } from '../widgets/brand.js';
 import { Screen } from './screen.js';
+import { isEmbedded } from '../widgets/is-embedded.js';
 
 /** The name under which a visit notes the page's own run. */
 const EMBEDDED = 'embedded run';
@@ -82,7 +83,7 @@ export class PageState {
     const { embedded, engine, screen } = this;
     if (embedded?.ok === false) return screen.show(visit, embedded);
     // A run on a slide always opens as its author chose.
-    if ('embed' in document.documentElement.dataset) {
+    if (isEmbedded()) {
       forgetBranches(visit);
       visit.note('view', null);
     }

@@ -13,6 +13,7 @@ import { RichText } from '../widgets/rich-text.js';
 import { showClock } from '../space-time/clock-picker.js';
 import { updateSignal } from '../widgets/update-signal.js';
 import { useWorksheet, type Worksheet } from './use-worksheet.js';
+import { isEmbedded } from '../widgets/is-embedded.js';
 
 /** The lesson panel: the current step's text, question and task. */
 export function LessonStepPanel(props: { readonly player: LessonPlayer }): JSX.Element {
@@ -22,7 +23,7 @@ export function LessonStepPanel(props: { readonly player: LessonPlayer }): JSX.E
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => {
     // When embedded in a slide deck, do not take keyboard focus until the user interacts with the lesson.
-    if (!player.hasMoved.peek() && 'embed' in document.documentElement.dataset) return;
+    if (!player.hasMoved.peek() && isEmbedded()) return;
     // Scroll to the top, because phones show the cluster above the text. Focus the heading so that screen readers start
     // reading from it.
     scrollTo(0, 0);

@@ -6,6 +6,7 @@ import type { SceneLayout } from './layout/scene-layout.js';
 import { intervene } from '../interactive/manual-actions.js';
 import { useRun } from '../view/view-context.js';
 import { updateSignal } from '../widgets/update-signal.js';
+import { isEmbedded } from '../widgets/is-embedded.js';
 
 /** A line shorter than this, in SVG units, counts as a click. */
 const LENGTH_MIN = 30;
@@ -63,7 +64,7 @@ export function PartitionLine({ layout }: { readonly layout: SceneLayout }): JSX
 
 /** In a frame, a vertical swipe scrolls the page around it. */
 function mayScroll({ from, to }: Line): boolean {
-  return 'embed' in document.documentElement.dataset && Math.abs(to.y - from.y) >= Math.abs(to.x - from.x);
+  return isEmbedded() && Math.abs(to.y - from.y) >= Math.abs(to.x - from.x);
 }
 
 /** Returns the pointer position in SVG coordinates. */

@@ -7,6 +7,7 @@ import { isPresenting } from './presentation-mode.js';
 import type { ViewContext } from './view-context.js';
 import { openLink, type Visit } from '../source/visit.js';
 import type { ViewMode } from './view-mode.js';
+import { isEmbedded } from '../widgets/is-embedded.js';
 
 /** The debounce interval for URL updates. Browsers limit how often a page may change its URL. */
 const ADDRESS_MS = 400;
@@ -15,7 +16,7 @@ const ADDRESS_MS = 400;
 export function syncAddress(view: ViewContext, visit: Visit): () => void {
   const { repro } = view.model.record;
   // An embedded page keeps its link, so that reloading it shows what its author chose.
-  if (repro === undefined || 'embed' in document.documentElement.dataset) return () => {};
+  if (repro === undefined || isEmbedded()) return () => {};
   let timer = 0;
   const stop = effect(() => {
     clearTimeout(timer);

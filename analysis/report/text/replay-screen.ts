@@ -6,7 +6,15 @@ import { uncheckedLines } from './coverage-lines.js';
 import { verdictLines } from './fix-search-lines.js';
 import { copyLines, flowed, prose } from './layout.js';
 import { legibleReport } from './legible-report.js';
-import { additions, briefFailureScreen, noteLines, runScreen, summaryLines, warningLines } from './run-screen.js';
+import {
+  additions,
+  briefFailureScreen,
+  noteLines,
+  runScreen,
+  summaryLines,
+  unmetExpectationText,
+  warningLines,
+} from './run-screen.js';
 import type { Terminal } from './terminal.js';
 import { TRACE_DIFFERS } from '../../diagnosis/repro/saved-run-difference.js';
 import { missedObligation, ONE_RUN, outcomeOf, type Outcome } from '../../../harness/verdict/outcome.js';
@@ -38,8 +46,7 @@ function traceHeadline({ difference }: ReplayReport, { verdict }: Outcome): Repl
 function reproHeadline(report: ReplayReport, { verdict, gap }: Outcome): ReplayHeadline {
   const { failure, difference, digest, recorded, run } = report;
   if (verdict === 'violation') {
-    if (run.verdict === 'ok' && !run.expected && difference === null)
-      return { says: `expected ${run.expects}, but it did not occur` };
+    if (run.verdict === 'ok' && !run.expected && difference === null) return { says: unmetExpectationText(run) };
     const says = failure === 'there' ? 'the failure still occurs' : 'a different failure occurs';
     return { says: difference === null ? says : `${says}: ${legible(difference)}` };
   }

@@ -117,13 +117,17 @@ function verdictText(report: RunReport, { paint }: Terminal): string {
   }
   if (report.verdict === 'undecided')
     return `${paint('magenta', '?')} ${about}   ${paint('magenta', `undecided: ${report.undecided}`)}`;
-  if (!report.expected)
-    return `${paint('red', '✗')} ${about}   ${paint('red', `expected ${report.expects}, but it did not occur`)}`;
+  if (!report.expected) return `${paint('red', '✗')} ${about}   ${paint('red', unmetExpectationText(report))}`;
   // A ✓ would claim more than that nothing has thrown.
   if (checksNothing(report.checked))
     return `${about}   ${paint('yellow', ['nothing was checked', noteOf(report) ?? []].flat().join(', '))}`;
   const note = noteOf(report);
   return `${paint('green', '✓')} ${about}   ${paint('green', 'ok')}${note === undefined ? '' : paint('yellow', `, but ${note}`)}`;
+}
+
+/** Describes a run that lacks the violation which its scenario expects. */
+export function unmetExpectationText({ expects }: RunReport): string {
+  return `expected ${expects}, but it did not occur`;
 }
 
 /** Returns the suspicion that the headline of a passing run mentions, if there is one. */

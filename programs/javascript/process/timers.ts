@@ -39,7 +39,7 @@ export class Timers {
   private readonly armed = new Map<string, Timeout>();
   /**
    * The timers that were started, refreshed or cleared during this step, in the order of their last change. A timer
-   * that changes again leaves a hole. A set would cost 2 % of a run.
+   * that changes again leaves a hole. A list is cheaper to create for each step than a set.
    */
   private changed: (Timeout | undefined)[] = [];
 

@@ -208,8 +208,15 @@ export abstract class ContainerDraft<Container extends object, Key> implements A
   }
 
   protected put(key: Key, value: unknown): void {
-    this.write(this.changing(), key, value);
-    if (isObject(value)) (this.places ??= []).push(key);
+    const copy = this.changing();
+    if (isObject(value) && !this.hasPlace(copy, key)) (this.places ??= []).push(key);
+    this.write(copy, key, value);
+  }
+
+  /** A key that is in `places` twice would make its value look shared, as after `queue = queue.slice(1)`. */
+  private hasPlace(copy: Container, key: Key): boolean {
+    const value = this.read(copy, key);
+    return isObject(value) && value !== this.read(this.original, key);
   }
 
   /** Returns the final value. The draft then starts afresh from that value, so it never modifies a finished state. */

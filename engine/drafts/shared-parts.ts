@@ -1,4 +1,4 @@
-import { getOrInsert } from '../../base/maps.js';
+import { append } from '../../base/maps.js';
 import { isObject } from '../../base/objects.js';
 import { isBytes } from '../content/bytes.js';
 import { partOf, type DraftScope, type SharingWatch } from '../content/container-draft.js';
@@ -26,7 +26,9 @@ interface Place {
 
 /** Finds the shared parts of a state that no step has made, such as an initial state. */
 export function noteSharedParts(state: NodeHalves): void {
-  for (const [part, places] of placesIn(state)) if (places.length > 1) suspects.add(part);
+  const parts = new Set<object>([state]);
+  const note = (child: object): void => void (parts.has(child) ? suspects : parts).add(child);
+  for (const part of parts) forEachChild(part, note);
 }
 
 /** Keeps the shared parts of one node's state shared during one step. */
@@ -45,21 +47,41 @@ export class SharedParts implements SharingWatch {
   noteChanged(original: object, version: object, step: DraftScope): void {
     // After a search, drafts without a parent exist, which must reach their containers in this way too.
     if (this.places === undefined && !suspects.has(original)) return;
-    this.places ??= placesIn(this.before);
+    this.places ??= pathsToSuspects(this.before);
     const places = this.places.get(original) ?? [];
     if (places.length > 1) suspects.add(version);
     for (const { container, key } of places) partOf(step.draftOf(container, null, step))!.follow(key, original);
   }
 }
 
-function placesIn(state: NodeHalves): Map<object, Place[]> {
-  const places = new Map<object, Place[]>([[state, []]]);
-  for (const container of places.keys()) {
-    if (isBytes(container)) continue;
-    const entries =
-      container instanceof Map || Array.isArray(container) ? container.entries() : Object.entries(container);
-    for (const [key, child] of entries as Iterable<[unknown, unknown]>)
-      if (isObject(child)) getOrInsert(places, child, () => []).push({ container, key });
-  }
+/** Returns the places of each suspect, and of each object that has one within it. Only a suspect can have several. */
+function pathsToSuspects(state: NodeHalves): Map<object, Place[]> {
+  const places = new Map<object, Place[]>();
+  let suspectsMet = 0;
+  const visit = (child: object, key: unknown, container: object): void => {
+    if (suspects.has(child)) {
+      suspectsMet++;
+      const isFirstPlace = append(places, child, { container, key }) === 0;
+      if (isFirstPlace) forEachChild(child, visit);
+      return;
+    }
+    const metBefore = suspectsMet;
+    forEachChild(child, visit);
+    if (suspectsMet > metBefore) places.set(child, [{ container, key }]);
+  };
+  forEachChild(state, visit);
   return places;
+}
+
+function forEachChild(container: object, visit: (child: object, key: unknown, container: object) => void): void {
+  if (Array.isArray(container) || container instanceof Map) {
+    container.forEach((child: unknown, key: unknown) => {
+      if (isObject(child)) visit(child, key, container);
+    });
+  } else if (!isBytes(container)) {
+    for (const key in container) {
+      const child = (container as Record<string, unknown>)[key];
+      if (isObject(child)) visit(child, key, container);
+    }
+  }
 }

@@ -109,7 +109,9 @@ export const fuzzShape = z.object({
     })
     .nullable(),
   faults: z.object({
-    struck: z.record(z.string(), count).describe('The number of injected faults, by family'),
+    struck: z
+      .record(z.string(), count)
+      .describe('The number of injected faults, by family. Upgrades are counted separately'),
     neverStruck: strings.describe('Scenario faults and fault families that were never injected, each with the reason'),
   }),
   seconds: z.number(),

@@ -1,11 +1,12 @@
-import type { FaultFamily, NotChecked } from '../../../engine/index.js';
+import type { NotChecked } from '../../../engine/index.js';
 import { nameList, reachGaps, scaleGaps } from '../../../harness/search-entry.js';
 import type { CampaignTally } from './campaign-tally.js';
+import type { FaultGroup } from './fault-tally.js';
 
 /** With this many servers, a majority remains if one fails. */
 const SERVERS_TO_LOSE_ONE = 3;
 /** The families that `survivable` never skips. */
-const NEVER_SPARED: readonly FaultFamily[] = ['clock', 'link'];
+const NEVER_SPARED: readonly FaultGroup[] = ['clock', 'link'];
 
 /**
  * Lists what a campaign never tried, with the most important gap first.
@@ -56,9 +57,9 @@ function skippedGaps({ faults, reach }: CampaignTally): NotChecked[] {
   return [...gap('fault targets', spared, sentence), ...gap('fault triggers', others, sentence)];
 }
 
-function uninjectedFamilies({ own, swarm }: CampaignTally['faults']): FaultFamily[] {
-  const isOwn = (family: FaultFamily): boolean => own.some((fault) => fault.family === family && fault.struck > 0);
-  return (Object.keys(swarm) as FaultFamily[])
+function uninjectedFamilies({ own, swarm }: CampaignTally['faults']): FaultGroup[] {
+  const isOwn = (family: FaultGroup): boolean => own.some((fault) => fault.family === family && fault.struck > 0);
+  return (Object.keys(swarm) as FaultGroup[])
     .filter((family) => swarm[family]!.struck === 0 && !isOwn(family))
     .sort((a, b) => (a < b ? -1 : 1));
 }

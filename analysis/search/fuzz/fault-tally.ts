@@ -1,6 +1,9 @@
 import { familyOf } from '../../../engine/faults/fault.js';
-import type { FaultFamily, RunResult } from '../../../engine/index.js';
+import type { Fault, FaultFamily, RunResult } from '../../../engine/index.js';
 import { whyNeverInjected, whyNoPacketMatched, type Scenario, type SwarmPlan } from '../../../harness/search-entry.js';
+
+/** The heading under which a fault is counted. An upgrade changes no member, so it is not counted with its family. */
+export type FaultGroup = FaultFamily | 'upgrade';
 
 /** The number of faults that were injected for one seed. */
 export interface FaultOutcome {
@@ -8,12 +11,12 @@ export interface FaultOutcome {
    * One entry for each fault that the scenario declares, in order. The entry says how many times the fault was injected
    * and, if it was never injected, why not.
    */
-  readonly own: readonly { readonly family: FaultFamily; readonly struck: number; readonly why?: string }[];
+  readonly own: readonly { readonly family: FaultGroup; readonly struck: number; readonly why?: string }[];
   /**
    * One entry for each family of faults that swarm testing may enable. The entry says how many such faults were
    * generated for this seed, and how many times they were injected.
    */
-  readonly swarm: Readonly<Partial<Record<FaultFamily, FamilyCount>>>;
+  readonly swarm: Readonly<Partial<Record<FaultGroup, FamilyCount>>>;
 }
 
 export interface FamilyCount {
@@ -36,33 +39,38 @@ export function faultOutcome(scenario: Scenario, swarm: SwarmPlan, result: RunRe
   const planned = scenario.faults ?? [];
   const own = planned.map((fault, number) => {
     const struck = result.strikes[number] ?? 0;
-    const family = familyOf(fault);
+    const family = groupOf(fault, familyOf(fault));
     const unmatched = whyNoPacketMatched(fault, result);
     if (unmatched !== null) return { family, struck: 0, why: unmatched };
     return struck > 0 ? { family, struck } : { family, struck, why: whyNeverInjected(number, fault, result) };
   });
-  const counts: Partial<Record<FaultFamily, FamilyCount>> = {};
+  const counts: Partial<Record<FaultGroup, FamilyCount>> = {};
   // The family `membership` draws restarts, which change no member and so count as crashes.
   for (const family of swarm.allowed) if (family !== 'membership') counts[family] = { planned: 0, struck: 0 };
   swarm.drawn.forEach((drawn, i) => {
-    const family = swarm.added.faults?.[i]?.do === 'restart' ? 'crash' : drawn;
+    const family = groupOf(swarm.added.faults?.[i], drawn);
     const { planned: before = 0, struck = 0 } = counts[family] ?? {};
     counts[family] = { planned: before + 1, struck: struck + (result.strikes[planned.length + i] ?? 0) };
   });
   return { own, swarm: counts };
 }
 
+function groupOf(fault: Fault | undefined, family: FaultFamily): FaultGroup {
+  if (fault?.do === 'restart') return 'crash';
+  return fault?.do === 'upgrade' ? 'upgrade' : family;
+}
+
 /** Accumulates fault counts from individual seeds or from other tallies. */
 export class FaultTally {
-  private readonly own: { family: FaultFamily; struck: number; why: string }[] = [];
-  private readonly swarm = new Map<FaultFamily, FamilyCount>();
+  private readonly own: { family: FaultGroup; struck: number; why: string }[] = [];
+  private readonly swarm = new Map<FaultGroup, FamilyCount>();
 
   take({ own, swarm }: FaultOutcome): void {
     own.forEach(({ family, struck, why }, i) => {
       const total = (this.own[i] ??= { family, struck: 0, why: why ?? '' });
       total.struck += struck;
     });
-    for (const [family, { planned, struck }] of Object.entries(swarm) as [FaultFamily, FamilyCount][]) {
+    for (const [family, { planned, struck }] of Object.entries(swarm) as [FaultGroup, FamilyCount][]) {
       const before = this.swarm.get(family) ?? { planned: 0, struck: 0 };
       this.swarm.set(family, { planned: before.planned + planned, struck: before.struck + struck });
     }
@@ -76,7 +84,7 @@ export class FaultTally {
   totals(): FaultTotals {
     const struck: Record<string, number> = {};
     const neverStruck: string[] = [];
-    const count = (family: FaultFamily, times: number): void => {
+    const count = (family: FaultGroup, times: number): void => {
       if (times > 0) struck[family] = (struck[family] ?? 0) + times;
     };
     this.own.forEach(({ family, struck: times, why }, i) => {

@@ -12,7 +12,7 @@ const STEPS = {
   keySteps: 'finding the key steps',
   needed: 'finding what the failure needs',
   chain: 'tracing the causal chain',
-  turning: 'finding the turning point',
+  turning: 'looking for a turning point',
   sufficient: 'finding sufficient faults',
 };
 

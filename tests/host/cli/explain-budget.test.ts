@@ -18,7 +18,7 @@ it('prints the key steps of a stall first, and seeks its turning point only with
   expect((await place.run(['run', place.write('deaf.ts', source)])).stdout).toContain('violation: progress');
   await place.run(['shrink', '--runs', '10', '--json']);
 
-  const options = { interruptAt: /finding the turning point/ };
+  const options = { interruptAt: /looking for a turning point/ };
   const brief = await place.run(['explain'], options);
   expect(brief.status).toBe(0);
   expect(brief.stdout).toMatch(
@@ -40,7 +40,7 @@ it('does not begin to seek the turning point of a long run, even with --full', a
   await place.run(['run', place.write('long.ts', source)]);
   await place.run(['shrink', '--runs', '3', '--json']);
 
-  const { status, stdout } = await place.run(['explain', '--full'], { interruptAt: /finding the turning point/ });
+  const { status, stdout } = await place.run(['explain', '--full'], { interruptAt: /looking for a turning point/ });
   expect(status).toBe(0);
   expect(stdout).toMatch(/left out\n +the run is too long for these searches[^]*the turning\s+point/);
 });

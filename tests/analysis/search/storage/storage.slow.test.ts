@@ -118,6 +118,13 @@ it('an upgrade finds a record of the old format, also on a single node', () => {
   expect(firstReport(upgrading, 'misreads-format-1')).toMatchObject({ property: 'linearizable' });
 });
 
+it('upgrades are not counted as changes of membership', () => {
+  const outcomes = [...outcomesOf(journalScenario({ upgrade: { options: { format: 2 } } }), undefined, 20)];
+  const counted = new Set(outcomes.flatMap(({ faults }) => Object.keys(faults.swarm)));
+  expect(counted).toContain('upgrade');
+  expect(counted).not.toContain('membership');
+});
+
 it('the correct journal passes with every claim, and assumes only that no disk is wiped', () => {
   const scenario = journalScenario({ tolerates: ALL_CLAIMS, upgrade: { options: { format: 2 }, rollback: 'always' } });
   const outcomes = [...outcomesOf(scenario, undefined, byTier(60, 200))];

@@ -27,6 +27,7 @@ function command(...lines: string[]) {
       const argv = line.replaceAll('FILE', file).replaceAll('NAME', name).split(' ');
       done = await place.run(
         argv.flatMap((word) => (word.includes('*') ? globSync(word, { cwd: place.folder }) : word)),
+        { ignoresWarnings: true },
       );
     }
     return SIGNS[done!.status!] ?? done!.stderr;

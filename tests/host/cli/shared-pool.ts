@@ -66,10 +66,14 @@ let hasWarned = false;
  * process share one pool. It is replaced when a scenario that it has cached has changed.
  *
  * @param onLog receives what the workers print during this command
+ * @param ignoresWarnings true if the command may miss a warning that an earlier command has printed
  */
-export async function sharedPool(onLog: (text: string) => void): Promise<InstanceType<typeof WorkerPool>> {
+export async function sharedPool(
+  onLog: (text: string) => void,
+  ignoresWarnings = false,
+): Promise<InstanceType<typeof WorkerPool>> {
   log = onLog;
-  if (pool !== undefined && !pool.isStale && !hasWarned) return pool;
+  if (pool !== undefined && !pool.isStale && (ignoresWarnings || !hasWarned)) return pool;
   await pool?.close();
   hasWarned = false;
   pool = new ReusablePool({

@@ -27,6 +27,8 @@ interface Surroundings {
   readonly columns?: number;
   /** For `run`: presses Ctrl-C as soon as the progress line matches. */
   readonly interruptAt?: RegExp;
+  /** For `run`: keeps the workers of an earlier command, although they will not repeat the warnings that they have printed. */
+  readonly ignoresWarnings?: boolean;
 }
 
 /**
@@ -54,7 +56,7 @@ export class Workplace {
     const before = process.cwd();
     process.chdir(this.folder);
     try {
-      const pool = await sharedPool((text) => (done.stderr += text));
+      const pool = await sharedPool((text) => (done.stderr += text), options.ignoresWarnings);
       const interrupt = new AbortController();
       const progress = (text: string): void => {
         if (options.interruptAt?.test(text) === true) interrupt.abort();

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { compile } from './compile.js';
 
 const SOURCE = `import { type Protocol } from '../../engine/index.js';
-import { defineScenario } from '../../harness/index.js';
+import { defineScenario } from '../../harness/schema/scenario.js';
 
 interface Locks {
   requests: {

@@ -69,7 +69,7 @@ export const ROWS: readonly CommandRow[] = [
   { of: 'follow', line: 'follow actions.txt --map actions.yaml' },
   { of: 'verify', line: `verify crash.yaml -n 1 ${SETTINGS}` },
   { of: 'mutate', line: 'mutate cell.yaml -n 1 --kinds negate' },
-  { of: 'zoo', line: 'zoo counts-votes-not-voters --budget 1 --campaigns 1 --no-shrink' },
+  { of: 'zoo', line: 'zoo answers-nobody --budget 1 --campaigns 1 --no-shrink' },
   flag('cap --html', `cap cell.yaml -n 1 ${URL_SETTING}`, 'cap.html'),
   flag('capacity --plot', `capacity load.yaml -n 1 --max-rate 10 ${URL_SETTING}`, 'capacity.svg'),
   { of: 'study', line: 'study fleet.yaml', output: 'fleet' },

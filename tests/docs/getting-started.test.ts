@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { ONE_PROCESS } from '../host/api/vitest-flags.js';
 import { Workplace } from '../host/cli/workplace.js';
+import { byTier, NIGHTLY } from '../optional.js';
 import { fencesOf, type Fence } from '../tidy/repository.js';
 import { commandsOf, itMatchesShownOutput, itRunsShownCommands, writeFilesOf } from './shown-output.js';
 
@@ -61,11 +62,13 @@ describe(PAGE, { timeout: 300_000 }, () => {
 
   for (const fence of fences) {
     if (fence.info === 'diff') it(`line ${fence.line}: edits the protocol`, () => applyDiff(fence));
-    itMatchesShownOutput(fence, place);
+    const confirmsFix = fence.text.includes('✓ the failure is gone');
+    itMatchesShownOutput(fence, place, undefined, confirmsFix ? byTier(['--runs', '100'], []) : []);
     itRunsShownCommands(fence, place);
   }
 
-  it('the exported test passes with the fix', () => {
+  // tests/host/api/in-vitest.test.ts also runs an exported test after its fix.
+  it('the exported test passes with the fix', NIGHTLY, () => {
     const { status, stdout, stderr } = runVitest();
     expect(status, stdout + stderr).toBe(0);
   });

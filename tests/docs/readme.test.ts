@@ -5,6 +5,7 @@ import { newProgramFiles } from '../../host/cli/templates/new-program.js';
 import { protocols } from '../../harness/index.js';
 import { catalogue } from '../../scenarios/index.js';
 import { Workplace } from '../host/cli/workplace.js';
+import { NIGHTLY } from '../optional.js';
 import { fencesOf } from '../tidy/repository.js';
 import {
   commandsOf,
@@ -54,11 +55,12 @@ describe('README.md', () => {
   });
 });
 
+const capOutputs = new Map<string, string>();
+
 describe('docs/guides/cap.md', () => {
-  const outputs = new Map<string, string>();
   for (const fence of fencesOf('docs/guides/cap.md', readFileSync(`${root}docs/guides/cap.md`, 'utf8')))
-    itMatchesShownOutput(fence, place, outputs);
-  it('has a report that fits on one screen', () => expectToFit(outputs.get('npx splitbrain cap abd')!, 24));
+    itMatchesShownOutput(fence, place, capOutputs);
+  it('has a report that fits on one screen', () => expectToFit(capOutputs.get('npx splitbrain cap abd')!, 24));
 });
 
 describe('docs/guides/programs.md', () => {
@@ -92,7 +94,13 @@ describe('docs/concepts.md', () => {
   const page = 'docs/concepts.md';
   const lines = linesOf(fencesOf(page, readFileSync(root + page, 'utf8')));
   it('shows commands', () => expect(lines).not.toHaveLength(0));
-  it.each(lines)('%s', { timeout: 300_000 }, itRuns);
+  for (const line of lines) {
+    // docs/reference/exploration.md has a shorter search of Raft.
+    const tier = line.includes(' explore ') ? NIGHTLY : {};
+    it(line, { ...tier, timeout: 300_000 }, async () => {
+      if (!capOutputs.has(line)) await itRuns(line);
+    });
+  }
 });
 
 describe.each(

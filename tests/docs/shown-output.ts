@@ -64,13 +64,19 @@ export function commandsOf(fence: Fence): string[] {
  * Defines a test that runs the block's command. It must exit with 1 if a shown line starts with ✗, with 3 for ?, and otherwise with 0.
  *
  * @param outputs receives the output by its command line, for further checks
+ * @param flags are added to the command, and must not change the shown lines
  */
-export function itMatchesShownOutput(fence: Fence, place: Workplace, outputs?: Map<string, string>): void {
+export function itMatchesShownOutput(
+  fence: Fence,
+  place: Workplace,
+  outputs?: Map<string, string>,
+  flags: readonly string[] = [],
+): void {
   for (const prompt of commandsOf(fence)) {
     it(`line ${fence.line}: ${prompt}`, { timeout: 300_000, ...(SLOW_COMMAND.test(prompt) && NIGHTLY) }, async () => {
       expect(prompt.startsWith(PROMPT)).toBe(true);
       const shown = fence.text.split('\n').slice(1);
-      const { output, status } = await splitbrain(prompt.slice(PROMPT.length), place);
+      const { output, status } = await splitbrain([prompt.slice(PROMPT.length), ...flags].join(' '), place);
       outputs?.set(prompt.slice('$ '.length), output);
       expect(missing(shown, output), output).toEqual([]);
       const hasSign = (sign: string): boolean => shown.some((line) => line.trimStart().startsWith(sign));

@@ -11,6 +11,6 @@ export function named(name: string): Scenario {
 }
 
 /** Runs the scenario once for each seed. */
-export function runs(scenario: Scenario, bug?: string): ScenarioRun[] {
-  return SEEDS.map((seed) => runScenario(scenario, { seed, evidence: false, ...(bug === undefined ? {} : { bug }) }));
+export function runs(scenario: Scenario, bug?: string, seeds: readonly string[] = SEEDS): ScenarioRun[] {
+  return seeds.map((seed) => runScenario(scenario, { seed, evidence: false, ...(bug === undefined ? {} : { bug }) }));
 }

@@ -70,24 +70,25 @@ function scenarioOf({ next, batches = false }, forgetsIds = false, until = '1500
 }
 
 describe.each(sampled(Object.entries(WAYS), { every: 3 }))('a service that forwards %s', (_, way) => {
-  it.each(['1', '2', '3'])('passes with many unknown outcomes, also from its file (seed %s)', (seed) => {
-    const { scenario, result, verdict, undecided } = runScenario(scenarioOf(way), { seed });
-    expect(result.history.filter(({ type }) => type === 'info').length).toBeGreaterThan(30);
-    expect(verdict, undecided ?? '').toBe('ok');
+  it.each(sampled(['1', '2', '3'], { every: 3 }))(
+    'passes with many unknown outcomes, also from its file (seed %s)',
+    (seed) => {
+      const { scenario, result, verdict, undecided } = runScenario(scenarioOf(way), { seed });
+      expect(result.history.filter(({ type }) => type === 'info').length).toBeGreaterThan(30);
+      expect(verdict, undecided ?? '').toBe('ok');
 
-    const noted = withRunNote(result.history, { check: historyCheckOf(scenario), result, needsQuietPeriod: false });
-    const read = readHistoryText([writeJsonl(noted)], { file: 'history' });
-    const asked = { model: stack, consistency: undefined, shouldStop: () => false, budget: { steps: 10_000 } };
-    const { judgement, history } = checkHistory(read, 'history', asked);
-    expect(judgement.verdict).toBe('ok');
-    expect(certificateFault(history, stack, judgement.result)).toBeUndefined();
-  });
+      const noted = withRunNote(result.history, { check: historyCheckOf(scenario), result, needsQuietPeriod: false });
+      const read = readHistoryText([writeJsonl(noted)], { file: 'history' });
+      const asked = { model: stack, consistency: undefined, shouldStop: () => false, budget: { steps: 10_000 } };
+      const { judgement, history } = checkHistory(read, 'history', asked);
+      expect(judgement.verdict).toBe('ok');
+      expect(certificateFault(history, stack, judgement.result)).toBeUndefined();
+    },
+  );
 
   it('fails if it executes a duplicate again', () => {
-    const verdicts = ['1', '2', '3', '4', '5', '6'].map(
-      (seed) => runScenario(scenarioOf(way, true, '300ms'), { seed }).verdict,
-    );
-    expect(verdicts).toContain('violation');
+    const fails = (seed) => runScenario(scenarioOf(way, true, '300ms'), { seed }).verdict === 'violation';
+    expect(['1', '2', '3', '4', '5', '6'].some(fails)).toBe(true);
   });
 });
 

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { FuzzReport, MergeReport } from '../../../analysis/report/json/campaign-reports.js';
-import { NIGHTLY } from '../../optional.js';
+import { byTier, NIGHTLY } from '../../optional.js';
 import { ended, toyScenario, Workplace } from './workplace.js';
 
 /** A protocol that fails for a few percent of seeds. */
@@ -33,7 +33,8 @@ function summaryOf(stdout: string, folder: string): object {
 }
 
 describe('a resumed campaign', () => {
-  const runs = '--runs 500 --workers 2';
+  const runCount = byTier(200, 500);
+  const runs = `--runs ${runCount} --workers 2`;
   let whole: object;
   beforeAll(async () => {
     whole = summaryOf((await place.run(fuzz(`${runs} --out whole`))).stdout, 'whole');
@@ -53,7 +54,7 @@ describe('a resumed campaign', () => {
     await done;
     const { isOver, tally } = kept();
     // The campaign may have finished before the signal arrived.
-    expect(isOver).toBe(tally.runs === 500);
+    expect(isOver).toBe(tally.runs === runCount);
     expect(tally.runs).toBeGreaterThan(0);
     const { status, stdout } = await place.run(fuzz(`${runs} --out killed --resume`));
     expect([status, summaryOf(stdout, 'killed')]).toEqual([1, whole]);

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
-import { NIGHTLY } from '../../optional.js';
+import { byTier, NIGHTLY } from '../../optional.js';
 import { Workplace } from './workplace.js';
 
 const place = new Workplace();
@@ -10,7 +10,7 @@ const [, example] = /```yaml\n([^`]+)```/.exec(readFileSync('docs/reference/memb
 const file = place.write('members.yaml', example);
 
 it("the manual's example counts the changes that took effect", async () => {
-  const { stdout, status } = await place.run(['fuzz', file, '--runs', '10']);
+  const { stdout, status } = await place.run(['fuzz', file, '--runs', byTier('3', '10')]);
   expect(stdout).toMatch(/membership +\d+ changes took effect/);
   expect(stdout).not.toContain('addServer');
   expect(status).toBe(0);

@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { scenarioNamed } from '../../scenarios/index.js';
+import { NIGHTLY } from '../optional.js';
 
-it('docs/reference/checkers-consistency.md matches the output of compare/spectrum', async () => {
+it('docs/reference/checkers-consistency.md matches the output of compare/spectrum', NIGHTLY, async () => {
   const docs = readFileSync(new URL('../../docs/reference/checkers-consistency.md', import.meta.url), 'utf8');
   const [, shown = ''] = /```text\n(single operations[^]*?)```/.exec(docs) ?? [];
   const words = (line: string): string => line.trim().split(/ {2,}/).join(' | ');

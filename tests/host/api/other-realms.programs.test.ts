@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Workplace } from '../cli/workplace.js';
 import { lacksPackages, PACKAGES } from '../../programs/test-packages.js';
-import { NIGHTLY, sampled } from '../../optional.js';
+import { NIGHTLY } from '../../optional.js';
 
 // Jest and vitest's vm pools load each test file, and the packages that it imports, in a `node:vm` context.
 
@@ -79,7 +79,7 @@ it.skipIf(lacksPackages)('works in Jest with ES modules', { ...NIGHTLY, timeout:
   expect(outputOf('--experimental-vm-modules', ...JEST, 'imported')).toContain('11 passed');
 });
 
-it.each(sampled(['vmThreads', 'vmForks'], { every: 2 }))("works in vitest's %s", { timeout: PATIENCE_MS }, (pool) => {
+it.each(['vmThreads', 'vmForks'])("works in vitest's %s", { ...NIGHTLY, timeout: PATIENCE_MS }, (pool) => {
   place.write(
     'vitest.config.mjs',
     'export default { test: { globals: true, testTimeout: 0, server: { deps: { external: [/dist|cases/] } } } };',

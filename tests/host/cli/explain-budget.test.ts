@@ -5,6 +5,7 @@ import { SLOW } from '../../../analysis/diagnosis/shrink/search.js';
 import { FurtherSearches } from '../../../host/tasks/campaign/further-searches.js';
 import { ReportBudget } from '../../../host/tasks/campaign/report-budget.js';
 import type { Task } from '../../../host/tasks/task.js';
+import { NIGHTLY } from '../../optional.js';
 import { toyScenario, Workplace } from './workplace.js';
 
 const place = new Workplace();
@@ -32,7 +33,7 @@ it('prints the key steps of a stall first, and seeks its turning point only with
   );
 });
 
-it('does not begin to seek the turning point of a long run, even with --full', async () => {
+it('does not begin to seek the turning point of a long run, even with --full', NIGHTLY, async () => {
   const source = toyScenario({
     more: 'onRequest: { read() {} },',
     world: `progress: '3s', clients: { count: 3, timeout: '5ms', operations: [{ request: 'read', args: {} }] }`,

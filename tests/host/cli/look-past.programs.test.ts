@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { Workplace } from './workplace.js';
 import { lacksGo } from '../../programs/wasm/probes.js';
-import { sampled } from '../../optional.js';
+import { NIGHTLY } from '../../optional.js';
 
 const place = new Workplace();
 afterAll(() => place.remove());
@@ -157,7 +157,7 @@ describe('a torn file', () => {
   });
 });
 
-describe.skipIf(lacksGo)('a program in Go', () => {
+describe.skipIf(lacksGo)('a program in Go', NIGHTLY, () => {
   const MAIN = `package main
 
 import ("encoding/json"; "log"; "net"; "os"; "time")
@@ -184,16 +184,11 @@ func main() {
 	}
 }`;
 
-  it.each(
-    sampled(
-      [
-        ['One write of 15 bytes from n2 arrived at n1 in 2 pieces', 'receive', 'send', AS_WRITTEN],
-        ['A socket error (connection refused) ends the process of n2', 'save', 'send', AS_WRITTEN],
-        ['state.json of n', 'save', 'save', WITH_CRASHES],
-      ],
-      { every: 9, from: 2 },
-    ),
-  )('gets the advice "%s", whose command passes', async (advice, first, second, fields) => {
+  it.each([
+    ['One write of 15 bytes from n2 arrived at n1 in 2 pieces', 'receive', 'send', AS_WRITTEN],
+    ['A socket error (connection refused) ends the process of n2', 'save', 'send', AS_WRITTEN],
+    ['state.json of n', 'save', 'save', WITH_CRASHES],
+  ])('gets the advice "%s", whose command passes', async (advice, first, second, fields) => {
     place.write('go.mod', 'module shallow\n\ngo 1.21\n');
     place.write('main.go', MAIN);
     const programs = `programs: { n1: go run . ${first}, n2: go run . ${second} }`;

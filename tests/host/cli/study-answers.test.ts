@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
 import type { ServiceWarning } from '../../../analysis/report/json/study-report.js';
-import { NIGHTLY, sampled } from '../../optional.js';
+import { NIGHTLY } from '../../optional.js';
 import { meansOf, StudyPlace } from './study-place.js';
 
 const bin = fileURLToPath(new URL('../../../bin/splitbrain.js', import.meta.url));
@@ -109,8 +109,9 @@ it('the count follows a protocol that serves without its declared quorum', NIGHT
   expect(result.warnings.map(({ kind }) => kind)).toContain('exceeds-quorum');
 });
 
-it.each(sampled([40, 90_000], { every: 2 }))(
+it.each([40, 90_000])(
   'a stall of writes is one outage in a trace of %i s, and a refill avoids it',
+  NIGHTLY,
   async (length) => {
     // With seed 4, c leads throughout. The follower a returns empty, and then b fails for good.
     writeTrace('c,0,0', 'a,3,4', `b,${0.2 * length},${length}`);

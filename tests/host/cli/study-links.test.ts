@@ -107,7 +107,7 @@ it('no estimate depends on the order of the rows or on the names of the sites', 
   expect((await downtimeOf(STAR.map((row) => row.replace('a', 'z')))).mean).toBeCloseTo(downtime.mean, 0);
 });
 
-it("the leader's site can be chosen without a table of latencies", async () => {
+it("the leader's site can be chosen without a table of latencies", NIGHTLY, async () => {
   writeCuts(...STAR);
   const result = await place.study(`${ZAB}\nseeds: 2\nset: { geography.leader: [a, c] }`);
   expect(meansOf(result).map(({ downtime }) => Math.round(downtime! / 1_000))).toEqual([0, 20]);

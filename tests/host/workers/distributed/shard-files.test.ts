@@ -13,7 +13,7 @@ const read = (name: string): string => readFileSync(`${root}examples/cluster/${n
 /** Each shard finds failures, which must not stop it. Every command examines them again, so the runs are short. */
 const CAMPAIGN = { SCENARIO: 'two-generals/last-messenger', RUNS: '3' };
 
-describe('the commands, shard by shard, of the file for', () => {
+describe('the commands, shard by shard, of the file for', NIGHTLY, () => {
   let place: Workplace;
 
   beforeEach(() => {
@@ -36,7 +36,7 @@ describe('the commands, shard by shard, of the file for', () => {
     expect(bash(merge, variablesOf(1))).toMatchObject({ status: 1, stdout: expect.stringContaining('6 runs') });
   }
 
-  it('GitHub Actions', NIGHTLY, () => {
+  it('GitHub Actions', () => {
     type Jobs = Record<string, { steps: { run?: string }[] }>;
     const { jobs } = parse(read('github-actions.yml')) as { jobs: Jobs };
     const script = (job: string) => `set -e\n${jobs[job]!.steps.find(({ run }) => run?.includes('splitbrain'))!.run}`;
@@ -49,7 +49,7 @@ describe('the commands, shard by shard, of the file for', () => {
     check(script, (shard) => ({ ...job, SLURM_ARRAY_TASK_ID: `${shard}` }), /--wrap "(.*)"/.exec(script)![1]!);
   });
 
-  it('Kubernetes', NIGHTLY, () => {
+  it('Kubernetes', () => {
     const [, fuzz, merge] = parseAllDocuments(read('kubernetes-job.yaml')).map((document) =>
       String(document.getIn(['spec', 'template', 'spec', 'containers', 0, 'command', 2])),
     );

@@ -97,6 +97,7 @@ describe('aimed faults', () => {
     const scenario = scenarioOf({ 'db.cjs': SERVER, 'web.cjs': code }, setup);
     await inMacrotask(() => {
       const failure = seeds(2)
+        .values()
         .map((seed) => fuzzSeed(scenario, seed, { settings }))
         .find(({ repro }) => repro);
       expect(failure?.property).toBe(property);

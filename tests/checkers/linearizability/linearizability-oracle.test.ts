@@ -24,11 +24,11 @@ interface Tally {
 
 /**
  * Compares the checker with a brute-force implementation of the definition on many small histories, and verifies every
- * certificate.
+ * certificate. Stops at the first wrong verdict.
  */
-function compare(model: AnyModel, shape: HistoryShape, runs = RUNS, judge: AnyModel = model): Tally {
+function compare(model: AnyModel, shape: HistoryShape, judge: AnyModel = model): Tally {
   const tally: Tally = { ok: 0, violation: 0, wrong: [], unconfirmed: [] };
-  for (let seed = 0; seed < runs; seed++) {
+  for (let seed = 0; seed < RUNS && tally.wrong.length === 0; seed++) {
     const history = randomHistory(shape, seed);
     const result = linearizable(history, model, { evidence: true });
     const expected = linearizableByDefinition(history, judge) ? 'ok' : 'violation';
@@ -42,11 +42,11 @@ function compare(model: AnyModel, shape: HistoryShape, runs = RUNS, judge: AnyMo
   return tally;
 }
 
-function expectAgreement(tally: Tally, runs = RUNS): void {
+function expectAgreement(tally: Tally): void {
   expect(tally.wrong).toEqual([]);
   expect(tally.unconfirmed).toEqual([]);
-  expect(tally.ok).toBeGreaterThan(runs / 10);
-  expect(tally.violation).toBeGreaterThan(runs / 10);
+  expect(tally.ok).toBeGreaterThan(RUNS / 10);
+  expect(tally.violation).toBeGreaterThan(RUNS / 10);
 }
 
 describe('agrees with the definition on small histories', () => {
@@ -171,14 +171,14 @@ describe('the comparison detects', () => {
 
   test('an operation that is wrongly declared pure', () => {
     const wrong = withWrongDeclaration({ pure: (operation: Operation) => operation.outcome === 'ok' }, 'cas');
-    expect(compare(wrong, shape, RUNS, casRegister).wrong.length).toBeGreaterThan(0);
+    expect(compare(wrong, shape, casRegister).wrong.length).toBeGreaterThan(0);
   });
   test('an indeterminate write that is dropped although it was read', () => {
     const wrong = withWrongDeclaration({ pure: (operation: Operation) => operation.outcome === 'unknown' }, 'write');
-    expect(compare(wrong, shape, RUNS, casRegister).wrong.length).toBeGreaterThan(0);
+    expect(compare(wrong, shape, casRegister).wrong.length).toBeGreaterThan(0);
   });
   test('a read that does not declare what it saw', () => {
     const wrong = withWrongDeclaration({ reads: () => 7 }, 'read');
-    expect(compare(wrong, shape, RUNS, casRegister).wrong.length).toBeGreaterThan(0);
+    expect(compare(wrong, shape, casRegister).wrong.length).toBeGreaterThan(0);
   });
 });

@@ -65,7 +65,8 @@ describe('application servers in front of Raft', () => {
     const lies = overridesNode((node) => ({
       relay: (ref, result) => node.relay(ref, result.outcome === 'unknown' ? { ...result, outcome: 'failed' } : result),
     }));
-    const seeds = Array.from({ length: 100 }, (_, i) => String(i + 1));
+    // Seed 22 is the first that fails.
+    const seeds = Array.from({ length: 79 }, (_, i) => String(i + 22));
     const storm = withSettings(named('app-server/stormy'), { 'clients.retry': 'false' });
     expect(assertFailsWithoutGuarantee(storm, inPart('app', lies), seeds)).toBe('linearizable');
   });

@@ -6,14 +6,14 @@ import { scenarioNamed } from '../../../scenarios/index.js';
 
 /**
  * Returns the first violated property, or the verdict if there is no violation. The run excludes the extra faults that
- * a campaign would add.
+ * a campaign would add. A run with a bug is not continued in search of warnings.
  */
 function first(storm: string, seed: string, bug?: RaftBug): string {
   const scenario = scenarioNamed(storm) as Scenario;
   const { verdict, violations } = runScenario(scenario, {
     seed,
     evidence: false,
-    ...(bug === undefined ? {} : { bug }),
+    ...(bug === undefined ? {} : { bug, warnings: false }),
   });
   return violations[0]?.property ?? verdict;
 }

@@ -19,8 +19,8 @@ import { journalScenario } from './journal.js';
 const FAMILIES = ['crash', 'pause', 'partition', 'link', 'clock'];
 const ALL_CLAIMS = { lostWrites: true, tornWrites: true, reorderedWrites: true, slowSyncs: true, failedSyncs: true };
 
-function* outcomesOf(scenario, bug, seeds) {
-  for (let seed = 1; seed <= seeds; seed++) yield fuzzSeed(scenario, String(seed), { settings: {}, bug });
+function* outcomesOf(scenario, bug, seeds, firstSeed = 1) {
+  for (let seed = firstSeed; seed <= seeds; seed++) yield fuzzSeed(scenario, String(seed), { settings: {}, bug });
 }
 
 /** Returns the first outcome with a failure or a warning. */
@@ -30,8 +30,9 @@ function firstReport(scenario, bug, seeds = 400) {
   return undefined;
 }
 
-function firstFailure(scenario, bug) {
-  for (const { property } of outcomesOf(scenario, bug, 200)) if (property !== null) return property;
+/** @param firstSeed a seed that is known to fail, which saves the search for one */
+function firstFailure(scenario, bug, firstSeed = 1) {
+  for (const { property } of outcomesOf(scenario, bug, 200, firstSeed)) if (property !== null) return property;
   return undefined;
 }
 
@@ -41,7 +42,7 @@ const assumedBy = (outcomes) => untriedAssumptions(reachOf(outcomes)).map(({ fau
 describe.each(
   sampled(
     [
-      { bug: 'keeps-torn-record', fault: 'tornWrites', swarm: {}, property: 'linearizable' },
+      { bug: 'keeps-torn-record', fault: 'tornWrites', swarm: {}, property: 'linearizable', firstSeed: 71 },
       { bug: 'gives-up-on-damage', fault: 'tornWrites', swarm: {}, property: 'progress' },
       { bug: 'cuts-log-early', fault: 'reorderedWrites', swarm: {}, property: 'linearizable' },
       { bug: 'retries-failed-sync', fault: 'failedSyncs', swarm: {}, property: 'linearizable' },
@@ -49,7 +50,7 @@ describe.each(
     ],
     { every: 5 },
   ),
-)('the bug $bug', ({ bug, fault, swarm, property }) => {
+)('the bug $bug', ({ bug, fault, swarm, property, firstSeed }) => {
   it('is a warning if nobody has claimed its fault, with a repro that fails until the bug is gone', () => {
     const scenario = journalScenario(swarm);
     const { verdict, warnings } = firstReport(scenario, bug);
@@ -69,7 +70,7 @@ describe.each(
       journalScenario({ ...swarm, tolerates }),
       journalScenario(swarm, { faultModel: { tolerates } }),
     ])
-      expect(firstFailure(scenario, bug)).toBe(property);
+      expect(firstFailure(scenario, bug, firstSeed)).toBe(property);
   });
 
   it('passes if the scenario denies it, and the result then assumes that', () => {

@@ -66,7 +66,9 @@ describe('the strategy overtake', () => {
   it('lets clients reach a leader that has not heard of its successor', () => {
     const settings = { nodes: '3', swarm: JSON.stringify({ strategies: 'overtake' }) };
     const scenario = withSettings(scenarioNamed('raft/generic') as Scenario, settings);
-    expect(failures(scenario, 6, 'reads-local')).not.toEqual([]);
+    const fails = (seed: string): boolean =>
+      fuzzSeed(scenario, seed, { settings: {}, bug: 'reads-local', warnings: false }).verdict !== 'ok';
+    expect(seeds(6).some(fails)).toBe(true);
     expect(failures(scenario, 3)).toEqual([]);
   });
 

@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'rolldown';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { BROWSERS, isMissing, open, type InstalledBrowser } from './browsers.js';
+import { getOrInsert } from '../../base/maps.js';
 import { catalogue } from '../../scenarios/index.js';
 import { SOAK } from '../checkers/soak.js';
 import { NIGHTLY } from '../optional.js';
@@ -35,7 +36,6 @@ interface Report {
   readonly error?: string;
 }
 
-let expected: string[][];
 let server: Server;
 let address = '';
 let runs = RUNS;
@@ -63,8 +63,14 @@ function resultsInNode([name, seed]: (typeof RUNS)[number], index: number): stri
   ];
 }
 
+const knownResults = new Map<number, string[]>();
+
+/** Each run is made at most once in Node, and only if a browser repeats it. */
+function expectedAt(index: number): string[] {
+  return getOrInsert(knownResults, index, () => resultsInNode(RUNS[index]!, index));
+}
+
 beforeAll(async () => {
-  expected = RUNS.map(resultsInNode);
   const code = await bundle();
   const html = (): string =>
     `<!doctype html><title>run</title><script>RUNS = ${JSON.stringify(runs)}</script><script type="module" src="/run.js"></script>`;
@@ -80,7 +86,7 @@ beforeAll(async () => {
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   address = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-}, 300_000 * SOAK);
+}, 300_000);
 
 afterAll(() => server?.close());
 
@@ -106,11 +112,11 @@ describe.each(BROWSERS)('$name and Node', (browser) => {
       runs = browser.name === 'Chromium' && SOAK === 1 ? [...CHOSEN] : RUNS;
       const { error, digests } = await reportOf(browser);
       expect(error).toBe(undefined);
-      runs.forEach(([name], i) => expect(digests![i], name).toEqual(expected[i]));
+      runs.forEach(([name], i) => expect(digests![i], name).toEqual(expectedAt(i)));
     },
   );
 });
 
 test('a different seed gives a different digest, so the comparison is meaningful', () => {
-  CHOSEN.forEach(([name, seed], i) => expect(digestOf(name, `${seed}0`, 'direct')).not.toBe(expected[i]![0]));
+  CHOSEN.forEach(([name, seed], i) => expect(digestOf(name, `${seed}0`, 'direct')).not.toBe(expectedAt(i)[0]));
 });

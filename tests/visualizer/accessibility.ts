@@ -21,8 +21,10 @@ export async function violationsInBothThemes(page: Page, ...parts: readonly stri
 }
 
 async function violationsOf(page: Page, parts: readonly string[], rules?: string[]): Promise<string[]> {
+  // The builder would evaluate axe's 1.5 MB of source twice for each check, even in a page that already has axe.
+  const source = (await page.evaluate(() => 'axe' in window)) ? { axeSource: ';' } : {};
   // The pages have no frames, so axe needs no second tab. Describing the elements that pass would take most of its time.
-  const axe = new AxeBuilder({ page }).setLegacyMode().options({ resultTypes: ['violations'] });
+  const axe = new AxeBuilder({ page, ...source }).setLegacyMode().options({ resultTypes: ['violations'] });
   if (rules !== undefined) axe.withRules(rules);
   for (const part of parts) axe.include(part);
   const { violations } = await axe.analyze();

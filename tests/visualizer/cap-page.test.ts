@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { CapReport } from '../../scenarios/index.js';
 import { capPage } from '../../analysis/report/html/pages/cap-page.js';
 import { accessibilityViolations } from './accessibility.js';
-import { browserMissing, launchBrowser, openPage } from './page-browser.js';
+import { browserMissing, launchBrowser, openPage, type OpenedPage } from './page-browser.js';
 
 const EVIL = '</pre></title><script>window.broken = 1</script><img src=x onerror="window.broken = 2">';
 
@@ -43,30 +43,28 @@ const REPORT: CapReport = {
 
 describe.skipIf(browserMissing)('the cap --html page', () => {
   let browser: Browser;
+  let shared: OpenedPage;
   beforeAll(async () => {
     browser = await launchBrowser();
+    shared = await openPage(browser, capPage([REPORT], [REPORT]));
+    await shared.page.locator('summary').last().click();
   });
-  afterAll(() => browser.close());
+  afterAll(() => shared.close().finally(() => browser.close()));
 
   it('escapes names and evidence, and makes no network requests', async () => {
-    const opened = await openPage(browser, capPage([REPORT], [REPORT]));
-    const { page } = opened;
-    await page.locator('summary').last().click();
+    const { page, complaints, requests } = shared;
     expect(await page.locator('pre').allTextContents()).toEqual([EVIL, EVIL]);
     expect(await page.locator('tbody th').first().textContent()).toContain('<script>');
     expect(await page.locator('img, script, [onclick]').count()).toBe(0);
     expect(await page.evaluate('window.broken')).toBeUndefined();
-    expect([opened.complaints, opened.requests.length]).toEqual([[], 1]);
-    await opened.close();
+    expect([complaints, requests.length]).toEqual([[], 1]);
   });
 
   it('shows errors and timeouts separately, per-node results, and the number of operations checked', async () => {
-    const opened = await openPage(browser, capPage([REPORT], [REPORT]));
-    const figures = (await opened.page.locator('details table').textContent())!;
+    const figures = (await shared.page.locator('details table').textContent())!;
     expect(figures).toContain('n1 50/100, n2 50/100');
     expect(figures).toContain('reads 3 errors and 2 timeouts out of 10, writes 0 errors and 0 timeouts out of 10');
     expect(figures).toContain('after 190 ms1234567');
-    await opened.close();
   });
 
   it("begins with the table of all kinds of protocol, and draws who is served in each row's partition", async () => {
@@ -100,9 +98,6 @@ describe.skipIf(browserMissing)('the cap --html page', () => {
   });
 
   it('has no accessibility violations', async () => {
-    const opened = await openPage(browser, capPage([REPORT], [REPORT]));
-    await opened.page.locator('summary').last().click();
-    expect(await accessibilityViolations(opened.page)).toEqual([]);
-    await opened.close();
+    expect(await accessibilityViolations(shared.page)).toEqual([]);
   });
 });

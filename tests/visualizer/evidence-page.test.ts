@@ -9,7 +9,7 @@ import { evidenceSvg } from '../../analysis/report/html/evidence-svg.js';
 import { verdictPage } from '../../analysis/report/html/pages/verdict-page.js';
 import { randomHistory } from '../checkers/random-history.js';
 import { NIGHTLY } from '../optional.js';
-import { accessibilityViolations } from './accessibility.js';
+import { violationsInBothThemes } from './accessibility.js';
 import { browserMissing, launchBrowser, openPage, settle, shippedVerdictProgram } from './page-browser.js';
 
 const program = await shippedVerdictProgram();
@@ -171,10 +171,9 @@ describe.skipIf(browserMissing)('the check --html page', () => {
     await context.close();
   });
 
-  it.each(['light', 'dark'] as const)('has no accessibility violations in %s mode', async (colorScheme) => {
+  it('has no accessibility violations in either theme', async () => {
     const opened = await openPage(browser, verdictPage(staleData(), program));
-    await opened.page.emulateMedia({ colorScheme });
-    expect(await accessibilityViolations(opened.page)).toEqual([]);
+    expect(await violationsInBothThemes(opened.page)).toEqual([]);
     await opened.close();
   });
 

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Explanation } from '../../analysis/diagnosis/explain/explanation.js';
 import type { Repro } from '../../analysis/diagnosis/index.js';
 import { explainPage } from '../../analysis/report/html/pages/explain-page.js';
-import { accessibilityViolations } from './accessibility.js';
+import { violationsInBothThemes } from './accessibility.js';
 import { browserMissing, launchBrowser, openPage } from './page-browser.js';
 
 const EVIL = '</pre></title><script>window.broken = 1</script><img src=x onerror="window.broken = 2">';
@@ -47,8 +47,8 @@ describe.skipIf(browserMissing)('the explain --html page', () => {
   });
   afterAll(() => browser.close());
 
-  it.each(['light', 'dark'] as const)('escapes all text and is accessible in %s mode', async (colorScheme) => {
-    const opened = await openPage(browser, explainPage(EXPLANATION, repro, encodeURIComponent), { colorScheme });
+  it('escapes all text and is accessible in either theme', async () => {
+    const opened = await openPage(browser, explainPage(EXPLANATION, repro, encodeURIComponent));
     const { page } = opened;
     expect(await page.locator('script, img').count()).toBe(0);
     expect(await page.evaluate('window.broken')).toBeUndefined();
@@ -65,7 +65,7 @@ describe.skipIf(browserMissing)('the explain --html page', () => {
     expect(await page.locator('.chain li').count()).toBe(7);
     expect(await page.locator('.source a').first().getAttribute('href')).toBe(`${encodeURIComponent(EVIL)}#L7`);
     expect(JSON.parse((await page.locator('.repro').textContent())!)).toMatchObject({ scenario: EVIL });
-    expect(await accessibilityViolations(page)).toEqual([]);
+    expect(await violationsInBothThemes(page)).toEqual([]);
     expect([opened.complaints, opened.requests.length]).toEqual([[], 1]);
     await opened.close();
   });

@@ -93,4 +93,19 @@ describe.skipIf(browserMissing)('the scene', () => {
     await page.keyboard.press('Home');
     await poll(() => notice.isVisible()).toBe(false);
   });
+
+  it('lets a general tell a lie, and starts a twin', async () => {
+    await follow(page, '#scenario=byzantine-generals/loyal');
+    const button = (name: string | RegExp) => page.getByRole('button', { name, exact: true });
+    await page.locator('.dot-target').first().dispatchEvent('pointerdown');
+    await button('lie …').click();
+    await page.getByLabel('false value').fill('retreat');
+    await button('lie').click();
+    await button(/^n1: Byzantine/).waitFor();
+    await button(/^n4: lieutenant/).click();
+    await button('more').click();
+    await button('start a twin').click();
+    await button(/^n4': Byzantine/).waitFor();
+    expect(opened.complaints).toEqual([]);
+  });
 });

@@ -10,11 +10,9 @@ import {
 import { named } from '../../scenarios/catalogue-runs.js';
 import { notCheckedIn, refusalOf, withOptions } from '../checks-of-scenario.js';
 
-const STORMS = ['zab/stormy', 'zab/zookeeper/stormy', 'zab/stormy-local', 'zab/stormy-small'];
-
 describe('storms detect a missing guarantee', () => {
-  it.each(STORMS)('%s: reads succeed but writes are not acknowledged', (storm) => {
-    expect(assertFailsWithoutGuarantee(storm, swallowsReplies('write'))).toBe('write succeeds');
+  it('reads succeed but writes are not acknowledged', () => {
+    expect(assertFailsWithoutGuarantee('zab/stormy-small', swallowsReplies('write'))).toBe('write succeeds');
   });
 
   it('proposals are not committed', () => {

@@ -49,8 +49,9 @@ function isAccepted(history: History): boolean {
 it('the monitor of exploration agrees with the linearizability checker', async () => {
   const verdicts = new Set<boolean>();
   const agrees = fc.property(histories, (history) => {
-    verdicts.add(isAccepted(history));
-    expect(isAccepted(history)).toBe(linearizable(history, modelNamed('kv')).verdict !== 'violation');
+    const verdict = isAccepted(history);
+    verdicts.add(verdict);
+    expect(verdict).toBe(linearizable(history, modelNamed('kv')).verdict !== 'violation');
   });
   await fc.assert(agrees, { seed: 1, numRuns: 1_500 * SOAK });
   expect(verdicts.size).toBe(2);

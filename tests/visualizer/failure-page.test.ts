@@ -89,7 +89,7 @@ describe.skipIf(browserMissing)('the page of a failure', () => {
     expect(await codeLine()).toContain('transactions');
   });
 
-  it('opens with the first key step in view, and follows the cursor from then on', async () => {
+  it('opens with the first key step in view, and follows the cursor from then on', NIGHTLY, async () => {
     await open('run', 'raft/bug-duplicated-vote', '--bug', 'counts-votes-not-voters');
     const scrolled = (): Promise<number> =>
       region('Key steps')

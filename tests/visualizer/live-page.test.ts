@@ -165,7 +165,7 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     expect(complaints).toEqual([]);
   });
 
-  it('applies the action of each fault key to the selected node', async () => {
+  it('applies the action of each fault key to the selected node', NIGHTLY, async () => {
     const { page } = await reset();
     const actions = { f: 'pause n2', x: 'partition {n2} | {n1 n3}', j: 'clock', w: 'crash n2' };
     await page.keyboard.press('2');
@@ -177,7 +177,7 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     }
   });
 
-  it('delivers, drops or duplicates a pending message', async () => {
+  it('delivers, drops or duplicates a pending message', NIGHTLY, async () => {
     const { page } = await reset();
     await page.keyboard.press('Home');
     await page.getByRole('searchbox').fill('RequestVote kind:send');
@@ -270,7 +270,7 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
 
   it(
     'partitions on a swipe across the cluster, and scrolls on a swipe below it',
-    optional("Chromium's touch events", !isFirefox),
+    isFirefox ? optional("Chromium's touch events", false) : NIGHTLY,
     async () => {
       const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
       const { page, close } = await inspect(phone);

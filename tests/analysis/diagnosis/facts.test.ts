@@ -17,7 +17,7 @@ import { locatedSuspects, withSourceFiles } from '../../../host/workers/jobs/ste
 import { inMacrotask } from '../../../programs/index.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
 import { runPrograms, scenarioOf } from '../../programs/programs.js';
-import { sampled } from '../../optional.js';
+import { NIGHTLY, sampled } from '../../optional.js';
 
 function storedRepro(file: string): Repro {
   return readRepro(readFileSync(new URL(file, import.meta.url), 'utf8'), file);
@@ -69,7 +69,7 @@ describe('the report of handlers', () => {
     expect(suspects).toEqual([]);
   });
 
-  it('names the field behind a stall, and the step that set it', async () => {
+  it('names the field behind a stall, and the step that set it', NIGHTLY, async () => {
     const { story, steady } = await reportOfDraft('hermes', 'view-of-only-shadows');
     expect(story).toContain('shadow: false → true');
     expect(steady).toMatch(/gets Copy .* while shadow is true/);

@@ -11,6 +11,7 @@ import { defineProtocol, invariant, nodeId, type Plain } from '../../../engine/i
 import { formatPath } from '../../../engine/trace/changes.js';
 import { defineScenario, runScenario, type Scenario } from '../../../harness/index.js';
 import { locatedSuspects } from '../../../host/workers/jobs/step-sources.js';
+import { byTier } from '../../optional.js';
 
 function checkedReport(scenario: Scenario, repro: Repro) {
   const report = keyFindingsOf(scenario, repro, {});
@@ -200,6 +201,6 @@ it('a crash names exactly the fields that it has lost, and calls only a reordere
     );
     expect(effect === 'none').toBe(isPrefix);
   });
-  await fc.assert(law, { seed: 1, numRuns: 100 });
+  await fc.assert(law, { seed: 1, numRuns: byTier(40, 100) });
   expect([...seen].sort()).toEqual(['none', 'reordered', 'torn']);
 });

@@ -11,6 +11,7 @@ import type { HistoryEvent, Value } from '../../../engine/history.js';
 import { weakHistory, type WeakShape } from './consistency-histories.js';
 import { chance } from '../random-history.js';
 import { SOAK } from '../soak.js';
+import { sampled } from '../../optional.js';
 
 const SHAPES: readonly WeakShape[] = [
   { operations: 10, processes: 3, keys: 1, store: 'any', writes: 0.6 },
@@ -20,15 +21,19 @@ const SHAPES: readonly WeakShape[] = [
   { operations: 24, processes: 3, keys: 1, store: 'replicas', writes: 0.4 },
 ];
 
+const BOUNDS: readonly StalenessBound[] = [
+  { versions: 0 },
+  { versions: 1 },
+  { versions: 2 },
+  { us: 4_000 },
+  { versions: 2, us: 8_000 },
+  {},
+];
+
 const LEVELS: readonly (readonly [ReadLevel, StalenessBound])[] = [
   ['regular', {}],
   ['safe', {}],
-  ['bounded-staleness', { versions: 0 }],
-  ['bounded-staleness', { versions: 1 }],
-  ['bounded-staleness', { versions: 2 }],
-  ['bounded-staleness', { us: 4_000 }],
-  ['bounded-staleness', { versions: 2, us: 8_000 }],
-  ['bounded-staleness', {}],
+  ...sampled(BOUNDS, { every: 3, from: 1 }).map((bound) => ['bounded-staleness', bound] as const),
 ];
 
 /** Makes some writes fail even if they were read, and makes some reads return a future or never-written value. */

@@ -14,6 +14,7 @@ import { columnsOf } from '../../../visualizer/state/log-columns.js';
 import { CLAIMS } from '../claims/claims.js';
 import { falseClaims } from '../claims/false-claims.js';
 import { engine, Lecture } from './lecture.js';
+import { sampled } from '../../optional.js';
 
 const TIME_OUT = 'time out now';
 const open = (scenario: string): Lecture => Lecture.open(`#scenario=${scenario}`);
@@ -21,7 +22,7 @@ const buttonsOf = (lecture: Lecture, subject: Parameters<Lecture['menuOf']>[0]):
   lecture.menuOf(subject).map(({ says }) => says);
 
 describe('time out now', () => {
-  it.each(['raft', 'multi-paxos', 'primary-backup', 'viewstamped-replication', 'zab'])(
+  it.each(sampled(['raft', 'multi-paxos', 'primary-backup', 'viewstamped-replication', 'zab'], { every: 3 }))(
     'starts an election in %s',
     (protocol) => {
       const before = open(`${protocol}/happy-path&set.until=1s&at=${ms(800)}`);

@@ -47,9 +47,12 @@ async function hashesOfSystem(definition) {
   return hashes;
 }
 
+export const SYSTEM_NAMES = systemsOf(API).map(([name]) => name);
+
 /** Returns a table of hashes, by system and strategy. */
-export async function planHashes() {
+export async function planHashes(names = SYSTEM_NAMES) {
+  const definitions = new Map(systemsOf(API));
   const table = {};
-  for (const [name, definition] of systemsOf(API)) table[name] = await hashesOfSystem(definition);
+  for (const name of names) table[name] = await hashesOfSystem(definitions.get(name));
   return table;
 }

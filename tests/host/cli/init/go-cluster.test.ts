@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { NIGHTLY } from '../../../optional.js';
+import { byTier, NIGHTLY } from '../../../optional.js';
 import { folderWith } from '../../../programs/programs.js';
 import { GOPATH, lacksGoPackage } from '../../../programs/wasm/gopath.js';
 import { BUILD_MS, lacksGo } from '../../../programs/wasm/probes.js';
@@ -40,7 +40,7 @@ describe.skipIf(lacksGo)('a cluster in Go', { timeout: BUILD_MS }, () => {
       env: { SPLITBRAIN_SHOW_FILES: '../peers.txt' },
     });
     expect(scenario.agreedLeader.withinMs, 'two rounds of 5 s must fit').toBeGreaterThanOrEqual(10_000);
-    expect(await output('fuzz', file, '--runs', '8')).toMatch(/^✓ [^]*to do/);
+    expect(await output('fuzz', file, '--runs', byTier('2', '8'))).toMatch(/^✓ [^]*to do/);
   });
 
   it('shows its bug, after a build that failed at first', NIGHTLY, async () => {

@@ -5,7 +5,7 @@ import { inMacrotask } from '../../../../programs/index.js';
 import { fuzzSeed } from '../../../../analysis/search/index.js';
 import { printed, runPrograms, scenarioOf } from '../../programs.js';
 import { lacksPackages } from '../../test-packages.js';
-import { sampled } from '../../../optional.js';
+import { byTier, sampled } from '../../../optional.js';
 
 const NODE = `new (require('node:sqlite').DatabaseSync)('app.db')`;
 const BETTER = `require('better-sqlite3')('app.db')`;
@@ -116,7 +116,7 @@ describe('fuzzing a store', () => {
         until: '1s',
       },
     );
-    const seeds = Array.from({ length: 25 }, (_, i) => `${i}`);
+    const seeds = Array.from({ length: isFound ? 25 : byTier(8, 25) }, (_, i) => `${i}`);
     const fails = (seed: string): boolean => fuzzSeed(scenario, seed, { settings: {} }).repro !== null;
     expect(await inMacrotask(() => seeds.some(fails))).toBe(isFound);
   });

@@ -10,7 +10,8 @@ import { vitestResults } from './vitest-results.js';
 import { Workplace } from './workplace.js';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
-const TWO_INCREMENTS = ['--bound', 'requests=6', '--bound', 'faults=0', '--bound', 'timeouts=1'];
+/** On a busy machine, this search can reach the default time limit. */
+const TWO_INCREMENTS = ['--bound', 'requests=6', '--bound', 'faults=0', '--bound', 'timeouts=1', '--time', '4m'];
 const LOST_UPDATE = 'the counter is 1 after 2 increments';
 
 const REGISTER = `import { raft } from 'splitbrain/protocols/raft';

@@ -64,8 +64,9 @@ function scoreOf({ entry, title, words }: IndexedEntry, query: readonly string[]
   if (!query.every((word) => words.includes(` ${word}`))) return 0;
   const bonus = KIND_BONUS[entry.kind];
   const titleBonus = bonus + (14 * query.length) / Math.max(1, title.length);
-  if (query.every((word) => title.includes(word))) return 100 + titleBonus;
   const mentions = words.split(` ${query.join(' ')} `).length - 1;
+  // Of two titles that match equally well, the one whose text says more about the subject comes first.
+  if (query.every((word) => title.includes(word))) return 100 + titleBonus + Math.min(mentions, 99) / 100;
   if (query.every((word) => title.some((one) => one.startsWith(word)))) return 15 + titleBonus / 3;
   const isWhole = query.every((word) => words.includes(` ${word} `));
   return 1 + bonus / 6 + (isWhole ? 20 + 2 * Math.min(mentions, 10) : 0);

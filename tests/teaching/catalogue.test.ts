@@ -51,5 +51,11 @@ describe('search', () => {
     ['pub-sub/dead-letters', /^Publish–subscribe · Dead letters$/],
   ])('for %s finds %s first', (query, title) => expect(index.find(query)[0]?.title).toMatch(title));
 
+  it('prefers the longer treatment of a subject among equally good titles', () => {
+    const section = (title, text) => ({ kind: 'section' as const, title, summary: '', text, href: '' });
+    const sections = [section('Sloppy quorums', 'A variant.'), section('Using quorums', 'Any two quorums overlap.')];
+    expect(new SearchIndex(sections).find('quorums')[0]?.title).toBe('Using quorums');
+  });
+
   it.each(['qqqq', '(*', ''])('for %j finds nothing', (query) => expect(index.find(query)).toEqual([]));
 });

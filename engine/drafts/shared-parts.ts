@@ -27,7 +27,10 @@ interface Place {
 /** Finds the shared parts of a state that no step has made, such as an initial state. */
 export function noteSharedParts(state: NodeHalves): void {
   const parts = new Set<object>([state]);
-  const note = (child: object): void => void (parts.has(child) ? suspects : parts).add(child);
+  const note = (child: object): void => {
+    if (parts.has(child)) suspects.add(child);
+    else parts.add(child);
+  };
   for (const part of parts) forEachChild(part, note);
 }
 

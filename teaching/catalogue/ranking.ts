@@ -65,7 +65,7 @@ function scoreOf({ entry, title, words }: IndexedEntry, query: readonly string[]
   const bonus = KIND_BONUS[entry.kind];
   const titleBonus = bonus + (14 * query.length) / Math.max(1, title.length);
   const mentions = words.split(` ${query.join(' ')} `).length - 1;
-  // Of two titles that match equally well, the one whose text says more about the subject comes first.
+  // The number of mentions breaks a tie between titles that match equally well.
   if (query.every((word) => title.includes(word))) return 100 + titleBonus + Math.min(mentions, 99) / 100;
   if (query.every((word) => title.some((one) => one.startsWith(word)))) return 15 + titleBonus / 3;
   const isWhole = query.every((word) => words.includes(` ${word} `));

@@ -45,7 +45,7 @@ export function faultOutcome(scenario: Scenario, swarm: SwarmPlan, result: RunRe
     return struck > 0 ? { family, struck } : { family, struck, why: whyNeverInjected(number, fault, result) };
   });
   const counts: Partial<Record<FaultGroup, FamilyCount>> = {};
-  // The family `membership` draws restarts, which change no member and so count as crashes.
+  // The family `membership` draws only restarts, so it would always seem untried.
   for (const family of swarm.allowed) if (family !== 'membership') counts[family] = { planned: 0, struck: 0 };
   swarm.drawn.forEach((drawn, i) => {
     const family = groupOf(swarm.added.faults?.[i], drawn);
@@ -55,6 +55,7 @@ export function faultOutcome(scenario: Scenario, swarm: SwarmPlan, result: RunRe
   return { own, swarm: counts };
 }
 
+/** A restart counts as a crash, even if the family `membership` has drawn it. */
 function groupOf(fault: Fault | undefined, family: FaultFamily): FaultGroup {
   if (fault?.do === 'restart') return 'crash';
   return fault?.do === 'upgrade' ? 'upgrade' : family;

@@ -47,7 +47,7 @@ describe('a violation next to a key that is hard to check', () => {
     expect(formatVerdict(result)).toContain('key k0: not fully checked, because a violation was already found');
   });
   test('everyKey gives the hard key the whole budget', () => {
-    const budget = { steps: 500_000 };
+    const budget = { steps: 1_000_000 };
     const all = check({ everyKey: true, budget });
     expect(all.keys[1]).toMatchObject({ verdict: 'undecided', exhausted: 'steps' });
     expect(all.keys[1]).not.toHaveProperty('openBecause');

@@ -147,7 +147,7 @@ export async function ended(child: ChildProcess): Promise<Done> {
   child.stdout?.on('data', (piece: Buffer) => (stdout += piece.toString()));
   child.stderr?.on('data', (piece: Buffer) => (stderr += piece.toString()));
   const status = await new Promise<number | null>((resolve) => child.once('close', resolve));
-  return { status, stdout, stderr };
+  return { status, stdout, stderr: withoutProgress(stderr) };
 }
 
 /** Returns the source of a one-file protocol and scenario, into which a test can insert faulty handlers. */

@@ -109,10 +109,11 @@ class GoProject {
 
   /** Returns the folder that `build` has filled, now or for the same sources and the same recipe. */
   cached(recipe: readonly string[], build: (folder: string) => void): string {
-    const libraries = this.packages.filter(({ Standard }) => Standard !== true);
-    const files = [...filesOf(libraries), ...[this.settings.GOWORK].filter((file) => existsSync(file))];
+    // The version of Go determines the standard library, but not which of its packages is the program.
+    const sources = this.packages.filter(({ Standard, DepOnly }) => Standard !== true || DepOnly !== true);
+    const files = [...filesOf(sources), ...[this.settings.GOWORK].filter((file) => existsSync(file))];
     const inputs = [
-      JSON.stringify([this.settings, this.tool.env, libraries]),
+      JSON.stringify([this.settings, this.tool.env, sources]),
       ...recipe,
       ...(this.isTest ? TESTING_RECIPE : []),
     ];

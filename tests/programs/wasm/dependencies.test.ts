@@ -166,6 +166,13 @@ describe.skipIf(lacksGo)('dependencies of Go programs', { timeout: BUILD_MS }, (
     ]);
   });
 
+  it('does not reuse the build of one standard package for the tests of another', async () => {
+    const app = folderWith({ 'go.mod': 'module app\ngo 1.21\n' });
+    const output = async (name: string) => printed(await runOf(app, `go test container/${name} -v`));
+    expect(await output('list')).toContain('=== RUN   TestList');
+    expect(await output('ring')).toContain('=== RUN   TestLink1');
+  });
+
   it('names a dependency that does not compile, and the way to replace it', () => {
     const { app } = projectUsing(['example.com/lock'], 'package main\nimport _ "example.com/lock"\nfunc main() {}', {
       'lock.go': 'package lock\nfunc inAssembly()',

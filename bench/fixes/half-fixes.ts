@@ -16,7 +16,7 @@ export interface HalfFix {
 const DRAFTS_FOLDER = fileURLToPath(new URL('bench/first-drafts', PACKAGE_URL));
 
 /**
- * Each edit lets the shrunk failure pass, while a campaign still finds the bug. Its true fix is to turn the bug off.
+ * Each edit lets some shrunk failures pass, while a campaign still finds the bug. Its true fix is to turn the bug off.
  * The edits have influenced the variations of `replay`, so write new ones to measure a further change.
  */
 export const HALF_FIXES: readonly HalfFix[] = [

@@ -95,10 +95,10 @@ describe.each(
 
 // This takes twenty seconds, so it runs only with `SOAK=2`. The README's first command shrinks the same bug.
 it(
-  'shrinks a timing-dependent storm failure from hundreds of faults and operations to a few',
+  'shrinks a timing-dependent storm failure from over a hundred faults and operations to a few',
   { ...optional('SOAK=2', SOAK !== 1), timeout: 300_000 },
   async () => {
-    const [scenario, , { repro, faults, operations }] = await shrunk('raft/stormy', 'counts-votes-not-voters', '3');
+    const [scenario, , { repro, faults, operations }] = await shrunk('raft/stormy', 'counts-votes-not-voters', '11');
     expect(faults + operations).toBeLessThanOrEqual(6);
     expect(runRepro(scenario, readRepro(reproText(repro), 'small.json')).violations[0]?.property).toBe(
       'Leader Completeness',

@@ -17,15 +17,16 @@ const IN_SOAK = optional('SOAK=2', process.env['SOAK'] !== undefined && !LACKS_R
 const LEASE = { SPLITBRAIN_LEASE_MS: '1500' };
 
 /**
- * A seed in 20 is unlucky, and runs the given statement. While the file `slow` exists, each seed sleeps for 90 ms, so
- * that a campaign lasts long enough to be disturbed without using the CPU.
+ * A seed in 20 is unlucky, and runs the given statement. While the file `slow` exists, a node sleeps for 30 ms after
+ * each start, so that a campaign lasts long enough to be disturbed without using the CPU.
  */
 function scenario(unlucky: string): string {
   const sleep = "if (existsSync('slow')) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 30);";
   const once = `${sleep} if (node.random.chance('unlucky', 0.017)) { ${unlucky} }`;
   const onTimer = `if (node.volatile.last++ === 0) { ${once} }`;
   const outside = "import { existsSync } from 'node:fs';";
-  return toyScenario({ onTimer, outside }).replace(/<any>|: any| as any/g, '');
+  const world = "notChecked: { results: 'it has no clients' }";
+  return toyScenario({ onTimer, outside, world }).replace(/<any>|: any| as any/g, '');
 }
 
 describe.skipIf(LACKS_REDIS)('a campaign on worker processes', () => {
@@ -230,6 +231,7 @@ describe.skipIf(LACKS_REDIS)('a campaign on worker processes', () => {
     await untilReplies(1);
     other.write('toy.mjs', scenario(''));
     await until(() => log.includes('refuses the jobs: toy.mjs differs'));
+    for (const where of [place, other]) rmSync(where.path('slow'));
     startWorker();
     expect(resultOf(await done)).toEqual(expected);
   });
